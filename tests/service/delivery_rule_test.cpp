@@ -360,22 +360,27 @@ TEST_CASE("a writer that lives itself and is relayed as well is asked first") {
     CHECK(decision.promised.at(source(1)) == ArrivalSet{{2, 2}});
 }
 
+Reader random_reader(std::mt19937& random) {
+    const auto one_in = [&](unsigned count) { return random() % count == 0; };
+    Reader reader(ArrivalSet{{one_in(8) ? 3U : 1U, one_in(8) ? 7U : 10U}});
+    if (one_in(8)) reader.reader.missing = {{1, 2}, {4, 10}};
+    reader.writers[source(1)] = {.is_foreign = one_in(8), .is_withheld = one_in(4)};
+    reader.writers[source(2)] = {.is_observed = one_in(8), .has_successor = one_in(4)};
+    if (one_in(4)) reader.shares[source(1)].history = numbers(3, one_in(2) ? 2 : 4);
+    if (one_in(8)) reader.reader.doubts.lacks[source(2)] = {7};
+    if (one_in(8)) reader.reader.released[source(2)] = 7;
+    if (one_in(8)) reader.reader.acknowledged = {{2, 3}};
+    if (one_in(8)) reader = std::move(reader).had_newer(100);
+    if (one_in(4)) reader.known.note(7, reader.round().value_of(Stored(0, 1, 0).at(50)));
+    reader.gaps.has_unrecorded_writer = one_in(8);
+    return reader;
+}
+
 TEST_CASE("a round that accepts runs decides on them as on their samples") {
     std::mt19937 random(1);
-    const auto one_in = [&](unsigned count) { return random() % count == 0; };
     int accepted = 0;
     for (int round = 0; round < 2'000; ++round) {
-        Reader reader(ArrivalSet{{one_in(8) ? 3U : 1U, one_in(8) ? 7U : 10U}});
-        if (one_in(8)) reader.reader.missing = {{1, 2}, {4, 10}};
-        reader.writers[source(1)] = {.is_foreign = one_in(8), .is_withheld = one_in(4)};
-        reader.writers[source(2)] = {.is_observed = one_in(8), .has_successor = one_in(4)};
-        if (one_in(4)) reader.shares[source(1)].history = numbers(3, one_in(2) ? 2 : 4);
-        if (one_in(8)) reader.reader.doubts.lacks[source(2)] = {7};
-        if (one_in(8)) reader.reader.released[source(2)] = 7;
-        if (one_in(8)) reader.reader.acknowledged = {{2, 3}};
-        if (one_in(8)) reader = std::move(reader).had_newer(100);
-        if (one_in(4)) reader.known.note(7, reader.round().value_of(Stored(0, 1, 0).at(50)));
-        reader.gaps.has_unrecorded_writer = one_in(8);
+        const Reader reader = random_reader(random);
         if (!reader.judges_runs_alike({1, 10})) continue;
         ++accepted;
 
