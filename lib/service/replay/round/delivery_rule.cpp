@@ -17,6 +17,9 @@ Verdict judge(const store::ListedSample& sample, const Round& round) {
     // 2. Would the reader get the sample if its writer were live?
     if (sample.is_expired) return Verdict::expired;
     if (writer.is_foreign) return Verdict::foreign;
+    // Another daemon would take the sample for the one that has its sequence number now.
+    if (input.rule.is_for_daemon && sample.arrival <= writer.restarted_after)
+        return Verdict::superseded;
 
     // 3. Does a live writer send it? The daemon encodes another vendor's operation again.
     if (round.live_sender(sample) != nullptr)

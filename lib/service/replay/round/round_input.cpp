@@ -67,7 +67,10 @@ bool RoundInput::judges_runs_alike(ArrivalRange span) const {
     return misses_all && !rule.drops_older() && !needs_survey() && reader.doubts.lacks.empty() &&
            reader.acknowledged.empty() && reader.released.empty() &&
            std::ranges::all_of(shares, [](const auto& one) { return one.second.empty(); }) &&
-           std::ranges::none_of(writers, [](const auto& one) { return one.second.is_observed; });
+           std::ranges::none_of(writers, [this](const auto& one) {
+               return one.second.is_observed ||
+                      (rule.is_for_daemon && one.second.restarted_after != 0);
+           });
 }
 
 }  // namespace durability::service
