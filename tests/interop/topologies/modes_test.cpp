@@ -1,10 +1,12 @@
 // Recording and replay in each mode of Fast DDS, and that no history passes between the modes.
+#include "interop/sample_line.hpp"
 #include "server.hpp"
 
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <numeric>
 
 namespace durability::interop::topologies::modes_test {
 namespace {
@@ -15,6 +17,25 @@ const Words easy_mode{"--transport", "easy_mode"};
 // Two nodes of Fast DDS at times fail to connect to each other by TCP, also without a daemon.
 bool nodes_surely_meet(const Words& mode) {
     return std::ranges::find(mode, "--transport") == mode.end();
+}
+
+// The stored samples can follow the live writer's, so the newest one may come again (rule H2).
+void expect_history_beside_writer(const World& world,
+                                  test::Process& subscriber,
+                                  std::uint32_t newest) {
+    await_samples(subscriber, newest);
+    REQUIRE(test::wait_until([&] { return has_settled(world, "map"); }, longest_wait));
+    subscriber.write_line("exit");
+    CHECK(summaries(subscriber).at(0).bad == 0);
+    std::vector<std::uint32_t> numbers;
+    for (const SampleLine& sample : sample_lines(subscriber))
+        numbers.push_back(sample.number);
+    std::vector<std::uint32_t> expected(newest);
+    std::iota(expected.begin(), expected.end(), 1);
+    expected.resize(numbers.size(), newest);
+    if (numbers.size() > newest) CHECK(numbers.back() == newest);
+    std::ranges::sort(numbers);
+    CHECK(numbers == expected);
 }
 
 void check_once_through_kills(World& world, const Words& mode) {
@@ -33,7 +54,7 @@ void check_once_through_kills(World& world, const Words& mode) {
     world.start_daemon();
     survivor->write_line("write 5");
     await_kept(world, 30);
-    if (nodes_surely_meet(mode)) expect_exactly(*subscribe(world, mode), 30);
+    if (nodes_surely_meet(mode)) expect_history_beside_writer(world, *subscribe(world, mode), 30);
     meet(*survivor, Fate::killed);
     expect_exactly(*subscribe(world, mode), 30);
     CHECK(world.daemon().output().find("MalformedMessage") == std::string::npos);
