@@ -3,7 +3,7 @@
 #include "service/core/source_table.hpp"
 #include "service/fake_facts.hpp"
 #include "service/replay/circumstances.hpp"
-#include "service/replay/round/input_builder.hpp"
+#include "service/replay/input_builder.hpp"
 #include "support/service_context.hpp"
 
 #include <catch2/catch.hpp>

@@ -12,7 +12,7 @@
 #pragma once
 
 #include "service/core/writer_news.hpp"
-#include "service/replay/round/history_search.hpp"
+#include "service/replay/history_search.hpp"
 
 #include <map>
 #include <optional>

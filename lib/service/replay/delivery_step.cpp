@@ -2,7 +2,7 @@
 #include "discovery/peer_facts.hpp"
 #include "service/replay/circumstances.hpp"
 #include "service/replay/delivery.hpp"
-#include "service/replay/round/input_builder.hpp"
+#include "service/replay/input_builder.hpp"
 #include "service/replay/shared_position.hpp"
 
 #include <fmt/format.h>

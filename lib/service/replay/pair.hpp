@@ -12,7 +12,7 @@
 #pragma once
 
 #include "service/core/timing.hpp"
-#include "service/replay/doubts.hpp"
+#include "service/replay/round/doubts.hpp"
 
 namespace durability::service {
 

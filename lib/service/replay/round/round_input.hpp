@@ -4,7 +4,7 @@
 #pragma once
 
 #include "service/core/arrival_set.hpp"
-#include "service/replay/doubts.hpp"
+#include "service/replay/round/doubts.hpp"
 #include "service/replay/round/held_samples.hpp"
 #include "service/replay/round/ordering.hpp"
 

@@ -1,4 +1,4 @@
-#include "service/replay/round/history_search.hpp"
+#include "service/replay/history_search.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "service/replay/round/input_builder.hpp"
+#include "service/replay/input_builder.hpp"
 
 #include "discovery/client_marks.hpp"
 #include "service/replay/decider.hpp"
