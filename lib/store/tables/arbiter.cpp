@@ -40,6 +40,28 @@ WallTime claimed_at(const Group& group, const Arbiter::Candidate& sample) {
     return std::clamp<WallTime>(to_wall_time(written), judged - latency, judged);
 }
 
+// Whether a stored value of the writer `other` is newer than a sample that has arrived late.
+bool outdates_late_sample(const Group& group,
+                          const SourceWriter& other,
+                          const SampleIndex::Entry& stored,
+                          const Arbiter::Candidate& sample) {
+    const Timestamp written = sample.entry->source_timestamp;
+    // Without the sample, the history would end with a still older value.
+    if (group.writers[sample.writer].policies.contract(group.meta).depth > 1 &&
+        other.policies.is_expired(
+            group.meta, stored.arrival, stored.source_timestamp, sample.received))
+        return false;
+    const auto includes_stored = [&](const SampleId& first) {
+        return first.writer == other.guid && first.number <= stored.number;
+    };
+    if (std::ranges::any_of(sample.rivals, includes_stored))
+        return stored.source_timestamp > written;
+    // A timestamp in the future is from a clock that is ahead, or was set back since.
+    const WallTime later = to_wall_time(stored.source_timestamp);
+    return later <= std::max(sample.received, sample.moved) &&
+           later - to_wall_time(written) > sample.clock_error;
+}
+
 }  // namespace
 
 Ownership::StrengthOf Arbiter::strengths(const Candidate& sample) const {
@@ -92,17 +114,8 @@ bool Arbiter::outdates(const SampleIndex::Entry& stored, const Candidate& sample
                               disposes(stored.flags) || disposes(sample.entry->flags);
         if (!competes || &other == &writer) return false;
     }
-    if (!sample.from_daemon && !is_by_source(group_)) {
-        const auto includes_stored = [&](const SampleId& first) {
-            return first.writer == other.guid && first.number <= stored.number;
-        };
-        if (std::ranges::any_of(sample.rivals, includes_stored))
-            return stored.source_timestamp > written;
-        // A timestamp in the future is from a clock that is ahead, or was set back since.
-        const WallTime later = to_wall_time(stored.source_timestamp);
-        return later <= std::max(sample.received, sample.moved) &&
-               later - to_wall_time(written) > sample.clock_error;
-    }
+    if (!sample.from_daemon && !is_by_source(group_))
+        return outdates_late_sample(group_, other, stored, sample);
     if (stored.source_timestamp != written) return stored.source_timestamp > written;
     return is_by_source(group_) && other.guid < writer.guid;
 }
