@@ -125,6 +125,14 @@ stage_package() {
 define_stage lint tools/lint 'tools/lint .clang-tidy .clang-format tests/lint/exempt.txt tests/lint/eslint.json' 'tests tools/ros'
 stage_lint() { "$root/tools/lint"; }
 
+# The simulator runs the protocol, the service and the store, and needs a quarter of the build that the stage asan does.
+# Its four longest files are left to that stage.
+define_stage asan_sim 'the simulator with sanitizers and costly invariants' tools/build/Sanitizers.cmake "$build_rules tests"
+stage_asan_sim() {
+    configure_and_build asan-sim sim_tests
+    run_ctest computing asan-sim -L '^sim$' -LE '^slow$' -E '^sim/(several_daemons|no_harm|launch|stall)_test$'
+}
+
 define_stage asan 'address and undefined-behaviour sanitizers, with few seeds' tools/build/Sanitizers.cmake "$build_rules tests"
 stage_asan() {
     configure_and_build asan
