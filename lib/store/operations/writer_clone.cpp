@@ -93,6 +93,26 @@ MovedSamples describe_move(const WriterCloneParts& store, const CopyWriter& comm
     return moved;
 }
 
+// Whether the destination knows the sample's number from an earlier run of its writer, which has a
+// persistence GUID and has lost its database since.
+bool reuses_number(const WriterCloneParts& store, const CopyWriter& command, Arrival arrival) {
+    constexpr Duration rounding = std::chrono::microseconds{1};
+    Out out;
+    store.writers_.resume({0, command.to, command.source, std::nullopt, true}, 0, out);
+    const auto& known = std::get<WriterResumed>(out.back());
+    bool is_reused = false;
+    visit_retained(*store.groups_[command.from],
+                   [&](const SampleIndex::Entry& entry, const SampleIndex& /*index*/) {
+                       if (entry.arrival != arrival || entry.number > known.writer.last_safe ||
+                           !entry.source_timestamp.valid())
+                           return;
+                       is_reused =
+                           !known.newest.valid() || to_wall_time(entry.source_timestamp) >
+                                                        to_wall_time(known.newest) + rounding;
+                   });
+    return is_reused;
+}
+
 }  // namespace
 
 void clone_writer(const WriterCloneParts& store, const CloneWriter& command, Out& out) {
@@ -132,7 +152,17 @@ WriterCopied copy_writer(const WriterCloneParts& store,
     if (!index) return answer;
 
     // A move that a crash has interrupted is done again.
-    const SourceWriter* const known = find_writer(*store.groups_[command.to], source);
+    const SourceWriter* known = find_writer(*store.groups_[command.to], source);
+    std::vector<Arrival> later = arrivals_of(store, from, *index);
+    const auto restart_numbers = [&] {
+        answer.restarted_after = arrivals.next() - 1;
+        answer.last = {};
+        store.writers_.restarted({command.to, source, source}, out);
+    };
+    if (known != nullptr && !later.empty() && reuses_number(store, command, later.front())) {
+        restart_numbers();
+        known = nullptr;
+    }
     const SequenceNumber passed = known == nullptr ? SequenceNumber{} : known->known.greatest();
     const auto add = [&](const ReadSample& sample, AppendBatch& batch) {
         const SequenceNumber number = sample.meta.id.number;
@@ -143,13 +173,10 @@ WriterCopied copy_writer(const WriterCloneParts& store,
         // Only the writers of this host move, so their timestamps are from the daemon's clock.
         if (sample.meta.source_timestamp.valid()) batch.trust_timestamp(Duration{});
     };
-    std::vector<Arrival> later = arrivals_of(store, from, *index);
     const auto restart = std::ranges::upper_bound(later, command.restarted_after);
     if (restart != later.begin() && known == nullptr) {
         answer.is_complete = append_again(store, command.from, {later.begin(), restart}, add, out);
-        answer.restarted_after = arrivals.next() - 1;
-        answer.last = {};
-        store.writers_.restarted({command.to, source, source}, out);
+        restart_numbers();
     }
     later.erase(later.begin(), restart);
     if (!append_again(store, command.from, std::move(later), add, out)) answer.is_complete = false;

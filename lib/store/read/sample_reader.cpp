@@ -81,6 +81,20 @@ std::size_t fitting(const std::vector<Wanted>& wanted, const ReadSamples& comman
     return count;
 }
 
+// A dispose may name its instance by the hash alone. Only a value has the tag, which the instance's
+// number depends on, and that value may be in another group of the topic.
+InstanceKey with_tag(const GroupTable& groups, const Group& own, const InstanceKey& key) {
+    for (const Group* group : groups.of_topic(own.meta.key.topic)) {
+        for (const auto& history : group->histories) {
+            const SampleIndex& index = history->index;
+            const auto id = group->meta.key.keyed ? index.find_instance(key) : SampleIndex::none;
+            if (id != SampleIndex::none && index.instance(id).key.tag != 0)
+                return index.instance(id).key;
+        }
+    }
+    return key;
+}
+
 std::vector<Wanted> find_wanted(const Group& group, const ReadSamples& command) {
     std::vector<Wanted> wanted;
     wanted.reserve(command.arrivals.size());
@@ -262,6 +276,8 @@ void SampleReader::add_listed(const Group& group,
     const bool may_be_left =
         group.meta.key.keyed && index.count_of(entry.instance) > index.values_of(entry.instance);
     if (!may_be_left) return;
+    if (key.tag == 0 && index.values_of(entry.instance) == 0)
+        sample.instance = number_of(with_tag(groups_, group, key));
     const auto [known, is_new] = holders.try_emplace(sample.instance);
     if (is_new) known->second = holders_of(segments_, group, samples_of_instance(group, key));
     sample.is_left = entry.arrival <= known->second.left_at[segments_[entry.log].writer];

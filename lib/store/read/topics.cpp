@@ -166,9 +166,10 @@ class SnapshotWriters {
 
 std::vector<Group*> groups_of_topic(const GroupTable& groups, const std::string& topic) {
     std::vector<Group*> found;
-    for (const auto& group : groups) {
-        if (group->meta.key.topic == topic && !group->is_leaving()) found.push_back(group.get());
+    for (const Group* group : groups.of_topic(topic)) {
+        if (!group->is_leaving()) found.push_back(groups[group->handle].get());
     }
+    std::ranges::sort(found, {}, &Group::handle);
     return found;
 }
 

@@ -1,6 +1,7 @@
 #include "store/recovery/catalog.hpp"
 
 #include "base/advice.hpp"
+#include "model/instance_number.hpp"
 #include "store/log/folders.hpp"
 #include "store/log/group_meta.hpp"
 #include "store/tables/arbiter.hpp"
@@ -540,6 +541,16 @@ void GroupLoader::make_room() {
     evictor_.hold(group_, false);
 }
 
+namespace {
+
+// Names the instances that WriterLifecycle::resume() can only guess.
+void note_replaced(Group& group, WriterIndex author, const InstanceKey* key, Timestamp written) {
+    if (key != nullptr && group.by_guid.size() > 1)
+        group.writers[author].replaced.add(number_of(*key), written);
+}
+
+}  // namespace
+
 void GroupLoader::feed(std::size_t at) {
     const SampleIndex::Entry& entry = collected_.entries[at];
     const WallTime received = collected_.received[at];
@@ -555,7 +566,8 @@ void GroupLoader::feed(std::size_t at) {
     const InstanceKey* const key = keyed ? usable(history.index, collected_.keys[at]) : nullptr;
     const bool is_listed = take_listed(entry.arrival);
     const Arrival seen = checkpoint_.as_of_for(log.file.name(), false);
-    if (!is_listed && entry.arrival <= seen) return;
+    if (!is_listed && entry.arrival <= seen)
+        return note_replaced(group_, log.writer, key, entry.source_timestamp);
     // The list does not tell what a purge has done to samples that it could not see.
     if ((!is_listed || checkpoint_.has_unread(log.file.name())) &&
         checkpoint_.is_purged(seen, entry.arrival, log.file.name().writer, key))
@@ -583,6 +595,10 @@ void GroupLoader::feed(std::size_t at) {
     }
     segments_.add_retained(
         log, 1, entry.payload_size, sample_frame_size(entry.flags, entry.payload_size));
+    for (const SampleIndex::Entry& evicted : evictor_.pending()) {
+        if (const WriterIndex author = segments_[evicted.log].writer; author != log.writer)
+            note_replaced(group_, author, key, evicted.source_timestamp);
+    }
     if (!evictor_.pending().empty()) evictor_.account_replaced(group_, entry.arrival, log, key);
 }
 

@@ -46,10 +46,14 @@ bool outdates_late_sample(const Group& group,
                           const SampleIndex::Entry& stored,
                           const Arbiter::Candidate& sample) {
     const Timestamp written = sample.entry->source_timestamp;
-    // Without the sample, the history would end with a still older value.
+    // Once the stored value expires, the history would end with a still older value.
     if (group.writers[sample.writer].policies.contract(group.meta).depth > 1 &&
-        other.policies.is_expired(
-            group.meta, stored.arrival, stored.source_timestamp, sample.received))
+        other.policies.end_of_lifespan(group.meta, stored.arrival, stored.source_timestamp) !=
+            WallTime::max())
+        return false;
+    // A weaker writer's later value would have lost to the sample's claim.
+    if (is_exclusive(group) && other.policies.strength(group.meta) <=
+                                   group.writers[sample.writer].policies.strength(group.meta))
         return false;
     const auto includes_stored = [&](const SampleId& first) {
         return first.writer == other.guid && first.number <= stored.number;
@@ -122,9 +126,11 @@ bool Arbiter::outdates(const SampleIndex::Entry& stored, const Candidate& sample
 
 // The newest value of the instance in some history, or a dispose after it, was written later.
 bool Arbiter::is_outdated(const Candidate& sample) const {
-    const bool may_be_late = (sample.clock_error != infinite_duration || !sample.rivals.empty()) &&
-                             keeps_last(sample) && !is_exclusive(group_);
+    const bool may_be_late =
+        (sample.clock_error != infinite_duration || !sample.rivals.empty()) && keeps_last(sample);
     if (!sample.from_daemon && !is_by_source(group_) && !may_be_late) return false;
+    // A moved sample keeps its place in a log, before the samples that were received later.
+    if (sample.moved != WallTime{} && !keeps_last(sample)) return false;
     for (const auto& history : group_.histories) {
         const SampleIndex& index = history->index;
         const SampleIndex::Instance* const instance = retained_instance(index, sample.key);

@@ -34,7 +34,7 @@ class Arbiter {
         return is_exclusive(group) || is_by_source(group) || entry.must_be_newest ||
                writer.known.has_open_holes() || !entry.rivals.empty() ||
                (group.by_guid.size() > 1 && entry.clock_error != infinite_duration &&
-                group.meta.contract.history == ContractHistory::keep_last);
+                writer.policies.contract(group.meta).history == ContractHistory::keep_last);
     }
     struct Candidate {
         WriterIndex writer{0};

@@ -72,6 +72,15 @@ class GroupTable {
         const auto known = by_key_.find(key);
         return known == by_key_.end() ? nullptr : places_[known->second].get();
     }
+    [[nodiscard]] std::vector<const Group*> of_topic(const std::string& topic) const {
+        GroupKey first;
+        first.topic = topic;
+        std::vector<const Group*> groups;
+        for (auto at = by_key_.lower_bound(first); at != by_key_.end() && at->first.topic == topic;
+             ++at)
+            groups.push_back(places_[at->second].get());
+        return groups;
+    }
     // The folder is that of a group.
     [[nodiscard]] bool is_taken(const std::string& folder) const {
         return folders_.contains(folder);

@@ -256,7 +256,7 @@ void Appender::discard(Group& group, const Incoming& sample) {
     Arbiter(group, segments_.slots()).record(sample.candidate(group), sample.ruling);
     group.writers[sample.writer].note_number(sample.indexed);
     group.writers[sample.writer].replaced.add(
-        instance_number(group.meta.key.keyed, sample.meta.key));
+        instance_number(group.meta.key.keyed, sample.meta.key), sample.meta.source_timestamp);
     // Else the sample would be asked for again after a restart, when the owner may be gone.
     due_marks_.emplace(group.handle, sample.writer);
 }
@@ -424,7 +424,8 @@ void Appender::note_evictions(Group& group, const Incoming& sample, const Displa
         const WriterIndex author = segments_[entry.log].writer;
         if (author == sample.writer) continue;
         ReplacedInstances& replaced = group.writers[author].replaced;
-        replaced.add(instance_number(group.meta.key.keyed, sample.meta.key));
+        replaced.add(instance_number(group.meta.key.keyed, sample.meta.key),
+                     entry.source_timestamp);
         // A limit evicts from other instances than the sample's own.
         if (!displaced.limit.empty() || !displaced.ended.empty()) replaced.add_any();
     }
