@@ -66,6 +66,88 @@ TEST_CASE("a history is decided on when nothing is left to wait for") {
     }
 }
 
+TEST_CASE("a verdict that depends on other samples has its exceptions") {
+    struct Row {
+        const char* what;
+        Verdict verdict;  // on the first sample
+        void (*change)(Reader&, Samples&);
+    };
+    const std::vector<Row> rows{
+        {"nothing is in the way", Verdict::owed, [](Reader&, Samples&) {}},
+        {"another daemon would confuse it with the sample that has its number now",
+         Verdict::superseded,
+         [](Reader& r, Samples&) {
+             r.rule.is_for_daemon = true;
+             r.writers[source(1)].restarted_after = 5;
+         }},
+        {"it is in doubt, and its writer holds another sample under its number",
+         Verdict::owed,
+         [](Reader& r, Samples&) {
+             r.reader.missing = {};
+             r.reader.doubts.lacks[source(1)].held = numbers(1, 9);
+             r.writers[source(1)].restarted_after = 5;
+         }},
+        {"a second encoding of a live dispose could overwrite a missed value",
+         Verdict::live_writer,
+         [](Reader& r, Samples& s) {
+             s = {Stored(5, 1, 5).disposes()};
+             r = std::move(r).writer_sends(1, 1, 9).that_it_does_not_understand().without(3, 1);
+         }},
+        {"a history goes on after a missed sample",
+         Verdict::owed,
+         [](Reader& r, Samples&) { r = std::move(r).without(3, 1); }},
+        {"an observed unregister replaces no kept value",
+         Verdict::observed,
+         [](Reader& r, Samples& s) {
+             r = std::move(r).had_newer(50);
+             r.writers[source(1)].is_observed = true;
+             s.front().lifecycle = Lifecycle::unregister;
+         }},
+        {"a writer that has ended unseen cannot have replaced another one's part",
+         Verdict::owed,
+         [](Reader& r, Samples&) {
+             r = std::move(r).missed_end_of(1, 0);
+             r.rule.is_per_writer = true;
+             r.gaps.unheard_after = 10;
+         }},
+        {"a live writer may still send a newer value that it has unregistered",
+         Verdict::superseded,
+         [](Reader& r, Samples& s) {
+             r = std::move(r).writer_sends(2, 1, 9);
+             r.rule.kind = Kind::newest_only;
+             s.back().is_left = true;
+         }},
+        {"a map is not sent ahead of a newer one",
+         Verdict::superseded,
+         [](Reader& r, Samples&) { r.rule = {.kind = Kind::newest_only, .is_one_map = true}; }},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.what);
+        Reader reader = new_reader();
+        Samples stored{Stored(5, 1, 5).at(100), Stored(9, 2, 1).at(200)};
+        row.change(reader, stored);
+        Round round = reader.round();
+        round.survey(stored);
+        CHECK(name(judge(stored.front(), round)) == name(row.verdict));
+    }
+}
+
+TEST_CASE("a sample that is moving between groups is served and repeated by its old group only") {
+    Reader reader = new_reader();
+    reader.moved = {source(1)};
+    reader.reader.doubts.order.unknown_after = 0;
+    reader.rule.kind = Kind::log_to_newest;
+    const Samples copy{Stored(9, 1, 5)};
+    CHECK_FALSE(reader.search(copy).owed.empty());
+
+    Round round = reader.round();
+    round.survey(Samples{Stored(5, 1, 5)}, false);
+    round.survey(copy);
+    Decision decision;
+    decide(copy, round, decision);
+    CHECK(decision.owed.empty());
+}
+
 TEST_CASE("each stored sample is owed to a late reader, or there is one reason why not") {
     struct Row {
         const char* what;

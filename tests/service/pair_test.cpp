@@ -21,6 +21,7 @@ struct Story {
     bool serves_history{true};
     bool competes{false};
     bool is_writer_new{false};
+    bool is_trusted{false};
     bool is_between_hosts{false};
     bool may_await_heartbeat{false};
     bool is_responsive{true};
@@ -55,6 +56,7 @@ std::string play(const Story& story) {
                .may_drop = story.may_drop,
                .competes = story.competes,
                .is_writer_new = story.is_writer_new,
+               .is_trusted = story.is_trusted,
                .is_between_hosts = story.is_between_hosts,
                .may_await_heartbeat = story.may_await_heartbeat});
     std::string text;
@@ -108,7 +110,9 @@ TEST_CASE("a pair settles, and leaves only the doubts that its window gives") {
           .relies_on_service = true},
          "900 lacks all; "},
         {"it keeps too little", {.may_drop = true}, "200 lacks 10; "},
-        {"it sends no history", {.may_drop = true, .serves_history = false}, "200 lacks 12; "},
+        {"it sends no history, but holds unacknowledged samples",
+         {.may_drop = true, .serves_history = false},
+         "200 lacks 12; 200 order; "},
         {"no evidence ends the window early",
          {.may_drop = true, .is_responsive = false},
          "200 lacks 10; 1000 lacks 18; 1300 lacks 21; "},
@@ -132,6 +136,9 @@ TEST_CASE("a pair settles, and leaves only the doubts that its window gives") {
          {.competes = true, .answers_from = never, .is_process_heard = true},
          "2200 order; "},
         {"it ends in the window", {.competes = true, .ends = 100ms}, "100 lacks all; 100 order; "},
+        {"the two may have matched before the daemon started",
+         {.is_trusted = true, .ends = 100ms},
+         ""},
         {"it ends after the window", {.ends = 300ms}, ""},
         {"it is silent until its lease expires",
          {.answers_from = never, .ends = 10s},

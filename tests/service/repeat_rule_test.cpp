@@ -89,6 +89,18 @@ TEST_CASE("each reason for a repeat has its exceptions") {
          [](Scene& s) {
              s.stored.back().source_timestamp = {50, 0};
          }},
+        {"one remote clock decides against the arrivals",
+         "SUH",
+         [](Scene& s) {
+             s.stored = {Stored(12, 2, 2).at(200), Stored(13, 1, 1).at(100)};
+             s.input.writers[source(1)].host = s.input.writers[source(2)].host = 1;
+         }},
+        {"the daemon has disposed a log's instance for a writer that is back",
+         "U",
+         [](Scene& s) {
+             s.input.rule.kind = Kind::log;
+             s.order().has_false_disposes = true;
+         }},
         {"each writer has a part of its own",
          "U",
          [](Scene& s) { s.input.rule.is_per_writer = true; }},

@@ -21,6 +21,14 @@ class FirstSamples {
         last_written_ = written;
     }
 
+    // Before note(), for a late sample from another host. If nothing has arrived since the sample
+    // was written, an outage explains its delay, and another backlog begins.
+    void note_delay(Duration delay, MonoTime now) {
+        if (began_ == MonoTime::max() || now - delay < last_arrived_) return;
+        began_ = now;
+        has_backlog_ = true;
+    }
+
     [[nodiscard]] SequenceNumber first_number() const { return first_number_; }
     // Whether the last sample can be part of a backlog.
     [[nodiscard]] bool is_catching_up() const {

@@ -15,8 +15,11 @@ struct PublisherLife {
     MonoTime appeared{MonoTime::min()};     // min(): before this run
     MonoTime ended{MonoTime::min()};        // when it was last heard; min(): no end in this run
     std::optional<MonoTime> first_write{};  // in this run
-    bool was_live_before_start{false};      // when the last run of the daemon in this boot ended
-    bool is_discovered{false};              // in this run
+    // With a persistence GUID: the endpoint that was live before the start, until it is found
+    // again.
+    Guid absent_endpoint{};
+    bool was_live_before_start{false};  // when the last run of the daemon in this boot ended
+    bool is_discovered{false};          // in this run
     std::string topic{};
     std::optional<WriteOrder> last_write{};  // in this run; only on tf_static or under crash cover
     std::uint64_t imported_through{0};       // the last arrival that Publisher::is_imported covers

@@ -87,6 +87,7 @@ void SourceTable::restore(const Guid& source, Publisher stored, bool is_of_earli
         if (publisher.is_live()) publisher.end = Publisher::End::unknown;
     });
     lives_.at(source).was_live_before_start = of(source).is_live();
+    if (of(source).is_live()) lives_.at(source).absent_endpoint = stored.endpoint;
     for (const auto& [frame, order] : stored.frames)
         last_received_ = std::max(last_received_, order.received);
 }
@@ -117,6 +118,9 @@ SourceWriter& SourceTable::add_writer(ServedGroup& group,
                                       const discovery::EndpointData& writer,
                                       const Location& location,
                                       MonoTime now) {
+    if (const auto life = lives_.find(writer.persistence_guid.value_or(writer.guid));
+        life != lives_.end() && life->second.absent_endpoint == writer.guid)
+        life->second.absent_endpoint = {};
     SourceWriter& added = group.writers[writer.guid];
     added.data = writer;
     added.source = writer.persistence_guid.value_or(writer.guid);

@@ -39,6 +39,7 @@ struct EndedWriter {
     // Set: the store disposes the writer's instances, under the numbers after this.
     std::optional<SequenceNumber> disposes_after{};
     bool relies_on_service{false};  // see discovery/meeting.hpp
+    bool is_unheard{false};         // see has_all_samples()
 };
 
 }  // namespace durability::service

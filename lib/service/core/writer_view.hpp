@@ -17,6 +17,15 @@ namespace durability::service {
                                  {status.announced_first, status.announced_last});
 }
 
+// Whether the daemon has caught up with the writer since their match. A best-effort writer gives
+// no evidence against that.
+[[nodiscard]] inline bool has_all_samples(const SourceWriter& writer,
+                                          const std::optional<rtps::WriterStatus>& status) {
+    return writer.data.qos.reliability == ReliabilityKind::best_effort ||
+           (status && (status->heartbeat_seen || status->samples > 0) &&
+            status->announced_last <= status->received);
+}
+
 class WriterView {
   public:
     explicit WriterView(const participant::Participant& ingest) : ingest_(ingest) {}

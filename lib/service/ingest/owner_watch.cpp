@@ -115,6 +115,11 @@ void OwnerWatch::remove_writer(ServedGroup& group, SourceWriter& writer, bool ha
     if (!watched) return;
     participant_.liveliness().forget(writer.data.guid);
     if (!has_exited && may_have_claims(group, writer)) lapse(group, writer, watched.mapped(), now);
+    // A persistence GUID can return, and then no longer looks retired to recovery. A writer that
+    // leaves a confined group may only be moving.
+    if (has_exited && writer.source != writer.data.guid && !group.meta.key.stays_on_host &&
+        may_have_claims(group, writer) && next_run_of(group, writer) == nullptr)
+        save_lapse(writer.source, now.wall);
     update(group, found->second, now);
 }
 
@@ -144,11 +149,15 @@ void OwnerWatch::lapse(const ServedGroup& group,
         ended = {writer.source, now.wall - (now.mono - next->first_written) - rounding};
     }
     contests_.at(group.handle).lapses.push_back(ended);
-    // Recovery would give the writer its claims back.
-    lapsed_[writer.source] = ended.noticed;
+    save_lapse(writer.source, ended.noticed);
+}
+
+// Recovery would give the writer its claims back.
+void OwnerWatch::save_lapse(const Guid& source, WallTime noticed) {
+    lapsed_[source] = noticed;
     Buffer value;
-    ByteWriter(value).i64(ended.noticed.time_since_epoch().count());
-    context_.save(store::RecordType::lapse, writer.source, std::move(value));
+    ByteWriter(value).i64(noticed.time_since_epoch().count());
+    context_.save(store::RecordType::lapse, source, std::move(value));
 }
 
 void OwnerWatch::update(ServedGroup& group, Contest& contest, Now now) {

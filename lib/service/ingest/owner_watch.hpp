@@ -60,6 +60,7 @@ class OwnerWatch {
     [[nodiscard]] std::optional<OwnerLease> watch(const SourceWriter& writer, MonoTime now);
     void follow_backlog(const Guid& guid, Writer& writer, MonoTime now);
     void lapse(const ServedGroup& group, SourceWriter& writer, const Writer& watched, Now now);
+    void save_lapse(const Guid& source, WallTime noticed);
     void update(ServedGroup& group, Contest& contest, Now now);
     void submit(ServedGroup& group, Contest& contest, std::set<Guid> awaited, MonoTime now);
     void update_all(Now now);

@@ -145,7 +145,10 @@ void Recorder::take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now n
     const SampleVerdict verdict =
         judge_sample(sample, sample.writer, group.meta.key, participant_.prefix());
     const Guid& source = verdict.meta.id.writer;
-    if (verdict.kind != SampleVerdict::Kind::store || source == sample.writer ||
+    // The sender may not know of the restart yet, and its old sample would take a new one's number.
+    const bool has_restarted =
+        group.has_writer_of(source) && publishers_.sources().of(source).restarted_after != 0;
+    if (verdict.kind != SampleVerdict::Kind::store || source == sample.writer || has_restarted ||
         !copies_.admits(group.meta.key.topic, source))
         return batch_.mark(group.handle, sample.writer, sample.number);
     const bool is_known = std::ranges::any_of(copied_, [&](const CopiedSource& one) {
@@ -196,8 +199,12 @@ Duration Recorder::clock_error(const ServedGroup& group,
     if (!written.valid() || sample.meta.id.writer != source.source) return infinite_duration;
     const Duration delay = sample.received - to_wall_time(written);
     const bool is_in_time = std::chrono::abs(delay) <= clock_tolerance;
-    source.first_samples.note(
-        sample.meta.id.number, to_wall_time(written), delay > clock_tolerance, now);
+    if (delay > clock_tolerance && !source.location.is_local)
+        source.first_samples.note_delay(delay, now);
+    source.first_samples.note(sample.meta.id.number,
+                              to_wall_time(written),
+                              delay > std::min<Duration>(clock_tolerance, now - group.opened),
+                              now);
     WriterClock seen = WriterClock::synchronized;
     if (!is_in_time) seen = delay > Duration{} ? WriterClock::not_ahead : WriterClock::unknown;
     // One timestamp in the future shows a clock that is ahead.
@@ -211,8 +218,10 @@ Duration Recorder::clock_error(const ServedGroup& group,
     // An application may set timestamps of its own, so a local writer must also have been seen to
     // use the clock, unless the daemon is only just catching up with the topic.
     const bool is_catching_up = source.location.is_local && is_starting;
+    const bool is_by_source =
+        group.meta.qos.destination_order == DestinationOrderKind::by_source_timestamp;
     if (delay < Duration{} ||
-        !(is_catching_up ||
+        !(is_catching_up || is_by_source ||
           publishers_.sources().of(source.source).seen_clock == WriterClock::synchronized))
         return infinite_duration;
     return source.location.is_local ? Duration{} : clock_tolerance;

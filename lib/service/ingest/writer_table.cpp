@@ -199,6 +199,7 @@ void WriterTable::add_daemon_writer(const ServedGroup& group,
 
 bool WriterTable::take_samples(Now now) {
     owners_.check_leases(now);
+    report_late_data(now);
     bool is_graph_changed = false;
     ServedGroup* group = nullptr;
     SourceWriter* source = nullptr;
@@ -230,8 +231,8 @@ bool WriterTable::take_samples(Now now) {
     return is_graph_changed;
 }
 
-bool WriterTable::is_unknown(const ServedGroup& group,
-                             const SourceWriter& source,
+bool WriterTable::is_unknown(ServedGroup& group,
+                             SourceWriter& source,
                              rtps::ReceivedSample& sample,
                              std::set<Guid>& restarted) {
     const auto found = checks_.find(sample.writer);
@@ -248,12 +249,20 @@ bool WriterTable::is_unknown(const ServedGroup& group,
     const bool is_behind = !sample.irrelevant && status && status->heartbeat_seen &&
                            status->announced_last < check.last() &&
                            source.last_unregister < check.last();
-    if (is_behind || check.is_new(sample)) {
-        restarted.insert(sample.writer);
-    } else {
+    if (!is_behind && !check.is_new(sample)) {
         parts_.recorder.pass(group.handle, sample);
+        return false;
     }
-    return false;
+    if (sample.number != SequenceNumber{1}) {
+        restarted.insert(sample.writer);
+        return false;
+    }
+    // Nothing was skipped, so the match stays. The writer may not hold the sample for another one.
+    forget_numbers(group, source);
+    const std::uint64_t ticket = context_.next_ticket();
+    resuming_.emplace(ticket, sample.writer);
+    context_.commands.emplace_back(store::ResumeWriter{ticket, group.handle, source.source});
+    return true;
 }
 
 void WriterTable::on_answered(const Guid& writer) {
@@ -293,8 +302,9 @@ std::optional<EndedWriter> WriterTable::on_port_closed(const Guid& writer) {
         sources_.on_port_closed(source);
     }
     EndedWriter ended{group, writer, source, owner->heard};
-    if (const auto status = participant_.writer_status(writer))
-        ended.first_held = first_held(group->writers.at(writer), *status);
+    const auto status = participant_.writer_status(writer);
+    if (status) ended.first_held = first_held(group->writers.at(writer), *status);
+    ended.is_unheard = !has_all_samples(group->writers.at(writer), status);
     return ended;
 }
 
@@ -332,6 +342,9 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
     // A writer that was discovered again may end before its next HEARTBEAT.
     const SequenceNumber last =
         status ? std::max(status->announced_last, status->received) : SequenceNumber{};
+    ended.is_unheard = !has_all_samples(source, status);
+    if (ended.has_exited && !ended.is_unheard && !group->policy.is_cover())
+        exited_.add(group->handle, source, last, now.mono);
     if (ended.has_exited && (last.value > 0 || group->authors.contains(source.source)) &&
         applies_autodispose(*group, source.data))
         ended.disposes_after = last;
@@ -364,6 +377,23 @@ void WriterTable::release(ServedGroup& group, const Guid& writer, Now now) {
     owners_.remove_writer(group, source, true, now);
     sources_.release_writer(group, writer);
     parts_.recorder.submit();
+}
+
+void WriterTable::report_late_data(Now now) {
+    const auto report = [&](const ExitedWriters::Entry& exited, SequenceRange numbers) {
+        ServedGroup* const group = context_.groups.find(exited.group);
+        const SourceWriter& writer = exited.writer;
+        if (group == nullptr || group->is_outranked(writer)) return;
+        group->missed.add({{writer.source, numbers.last}, now, writer.location});
+        Loss loss{
+            .cause = Loss::Cause::writer_ended,
+            .samples = static_cast<std::uint64_t>(numbers.last.value - numbers.first.value + 1),
+            .last = numbers.last,
+            .may_return = writer.source != writer.data.guid,
+            .lifetime = delay_after_writer(group->meta.contract)};
+        parts_.losses.add(*group, writer, std::move(loss), 0, now);
+    };
+    exited_.check(participant_.early_data(), now.mono, report);
 }
 
 void WriterTable::report_unreceived(const ServedGroup& group,
@@ -440,18 +470,22 @@ void WriterTable::on_numbering_restarted(const Guid& writer, Now now) {
     restart(*group, source, now);
 }
 
-void WriterTable::restart(ServedGroup& group, SourceWriter& source, Now now) {
+void WriterTable::forget_numbers(ServedGroup& group, SourceWriter& source) {
     const Guid& writer = source.data.guid;
-    parts_.recorder.abandon_set(group, source, "the writer restarted its sequence numbers", now);
-    participant_.unmatch_writer(writer, true);
     parts_.recorder.submit();
     checks_.erase(writer);
     source.last_unregister = {};
     group.missed.forget(source.source);
     parts_.losses.on_abandoned(group, source.source);
     source.has_restarted = true;
-    source.ingest_reader = entity::unknown;
     context_.commands.emplace_back(store::WriterRestarted{group.handle, source.source, writer});
+}
+
+void WriterTable::restart(ServedGroup& group, SourceWriter& source, Now now) {
+    parts_.recorder.abandon_set(group, source, "the writer restarted its sequence numbers", now);
+    participant_.unmatch_writer(source.data.guid, true);
+    source.ingest_reader = entity::unknown;
+    forget_numbers(group, source);
     attach(group, source, now);
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "service/ingest/ack_gate.hpp"
+#include "service/ingest/exited_writers.hpp"
 #include "service/ingest/incarnation_check.hpp"
 #include "service/ingest/owner_watch.hpp"
 #include "service/ingest/reader_table.hpp"
@@ -114,11 +115,13 @@ class WriterTable {
     [[nodiscard]] bool has_dropped_its_last(const SourceWriter& source) const;
     // Whether the sample is to be recorded, and not one that the store knows already. Adds the
     // writer to `restarted` if it turns out to use its numbers again.
-    [[nodiscard]] bool is_unknown(const ServedGroup& group,
-                                  const SourceWriter& source,
+    [[nodiscard]] bool is_unknown(ServedGroup& group,
+                                  SourceWriter& source,
                                   rtps::ReceivedSample& sample,
                                   std::set<Guid>& restarted);
+    void forget_numbers(ServedGroup& group, SourceWriter& source);
     void restart(ServedGroup& group, SourceWriter& source, Now now);
+    void report_late_data(Now now);
     void report_unreceived(const ServedGroup& group,
                            const SourceWriter& source,
                            const std::optional<rtps::WriterStatus>& status,
@@ -132,6 +135,7 @@ class WriterTable {
     OwnerWatch owners_;
     std::unordered_map<std::uint64_t, Guid> resuming_;  // by ticket
     ResumingWriters unmatched_;
+    ExitedWriters exited_;
     std::map<Guid, GroupHandle> daemon_writers_;
     std::map<Guid, IncarnationCheck> checks_;  // by writer
 };

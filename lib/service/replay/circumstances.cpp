@@ -31,13 +31,33 @@ Circumstances reader_readiness(const ReaderScope& scope) {
 }
 
 // Whether the daemon would send a value, which a sample that it has not seen yet may outdate.
+// A history is sent in order with the other groups, so it must not be decided before them.
 bool may_send_outdated(const ReaderScope& scope) {
-    const ServedGroup& group = scope.group;
-    return wants_newest(group, scope.reader) &&
-           std::ranges::any_of(group.authors, [&](const Guid& source) {
-               const WriterState state = scope.facts.writer_state(group, source, scope.reader);
-               return !state.is_withheld && !(state.is_live && may_keep_history(group, source));
-           });
+    return std::ranges::any_of(scope.competing_groups(), [&](const ServedGroup* group) {
+        const auto is_sent = [&](const Guid& source) {
+            const WriterState state = scope.facts.writer_state(*group, source, scope.reader);
+            return !state.is_withheld && !(state.is_live && may_keep_history(*group, source));
+        };
+        return (group == &scope.group || is_history(scope.group)) &&
+               wants_newest(*group, scope.reader) && std::ranges::any_of(group->authors, is_sent);
+    });
+}
+
+bool has_missed_remote_value(const ReaderScope& scope) {
+    return std::ranges::any_of(scope.competing_groups(), [](const ServedGroup* group) {
+        return std::ranges::any_of(group->missed.all(), [](const MissedSamples::Entry& entry) {
+            return !entry.location.is_local;
+        });
+    });
+}
+
+// Until when the writers behind the reader's link may be undiscovered. A value that is sent during
+// an outage would reach the reader before the daemon knows them.
+MonoTime link_until(const ReaderScope& scope) {
+    const LateReader& reader = scope.reader;
+    const bool is_cut_off =
+        reader.settling.is_reader_silent() && !reader.location.is_on_this_machine();
+    return is_cut_off ? after(scope.now, Timing::periodic_repair) : reader.link_settles;
 }
 
 // Until when writers that were live before a restart or an outage may be discovered again.
@@ -53,6 +73,10 @@ MonoTime known_writers_until(const ReaderScope& scope) {
         until = std::max(until, after(reader.present_since, search));
     // An autodisposing writer that is only behind the reader's link must not be taken for ended.
     if (!reader.settling.autodisposing().empty()) until = std::max(until, reader.link_settles);
+    // A reader seems confined until its next multicast, and may have a remote writer's missed
+    // value.
+    if (reader.precedes_daemon && reader.location.is_confined && has_missed_remote_value(scope))
+        until = std::max(until, after(reader.present_since, Timing::periodic_repair));
     return until;
 }
 
@@ -88,7 +112,7 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
     // A round that may send a value also waits for undiscovered writers. The correction of an older
     // value that the daemon has sent is too urgent to wait for the reader's link.
     if (may_be_outdated || (is_resend && wants_newest(group, reader))) {
-        const MonoTime link = order.sent.empty() ? reader.link_settles : MonoTime::min();
+        const MonoTime link = order.sent.empty() ? link_until(scope) : MonoTime::min();
         result.returning_until = std::max({result.returning_until, link, new_writers_until(scope)});
     }
     if (is_resend && !(has_lacks && group.policy.is_cover())) return result;

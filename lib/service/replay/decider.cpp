@@ -44,11 +44,10 @@ bool expect_announced(const LateReader& reader,
 std::vector<OrderedValue> missed_values(const ReaderScope& scope) {
     const LateReader& reader = scope.reader;
     std::vector<OrderedValue> values;
-    if (reader.rule.kind == OrderingRule::Kind::log) return values;  // the reader keeps them all
+    const MonoTime since = std::min(reader.overwritable_since(), reader.request.sibling_since);
     for (const ServedGroup* group : scope.competing_groups()) {
         for (const auto& [last, noticed, location] : group->missed.all()) {
-            if (!discovery::could_discover(location, reader.location) ||
-                (!reader.was_served_before() && reader.created > noticed.mono))
+            if (!discovery::could_discover(location, reader.location) || since > noticed.mono)
                 continue;
             // A sample that arrives soon after may be another writer's backlog, so only its
             // timestamp can make it the newer.

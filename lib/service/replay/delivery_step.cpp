@@ -127,6 +127,9 @@ void Delivery::reopen(LateReader& reader, MonoTime now) {
     const std::string_view reason = doubts.lacks.empty() ? resend_after_reordering : doubts.reason;
     enter(reader, State::waiting, is_released ? "withheld samples are served now" : reason);
     begin_waiting(reader, now);
+    // A writer that does not answer may be behind a failed link, together with the reader.
+    if (!reader.location.is_on_this_machine())
+        actions_.emplace_back(action::Monitor{guid.prefix, now});
     reader.request.is_resend_only = !is_released;
     if (checks_order) reader.settling.begin_order_check(now);
 }
@@ -137,6 +140,8 @@ bool Delivery::is_left_to_other(LateReader& reader, MonoTime now) {
     const Covered* known = progress_.find(key_, reader.data.guid);
     // Each daemon may have samples that another one lacks.
     if (reader.is_daemon() || (known != nullptr && known->is_begun)) return false;
+    // Nor can another daemon correct the order of what this one has sent with another group.
+    if (!reader.settling.round_doubts().order.sent.empty()) return false;
     const Precedence precedence = facts_.precedence(group_, reader, now);
     if (precedence.owner != unknown_prefix) reader.left_to = precedence.owner;
     for (const GuidPrefix& daemon : precedence.probes)
@@ -236,6 +241,11 @@ void Delivery::start_deciding(LateReader& reader, MonoTime now) {
         reader.request.released.merge(std::exchange(reader.withheld, {}));
     reader.request.spares_sibling =
         reader.request.is_resend_only && has_stricter_sibling(reader, readers_);
+    reader.request.repeats_at_once =
+        (reader.request.is_resend_only || (reader.shares_position() && readers_.size() > 1)) &&
+        reader.needs_repeats() && !reader.rule.drops_older();
+    if (reader.request.is_resend_only)
+        reader.request.sibling_since = oldest_sibling_with_depth(reader, readers_);
     const std::uint64_t samples_taken = context_.groups.samples_taken(group_.meta.key.topic);
     const ReaderScope around = scope(reader, now);
     reader.settling.begin_search(around, samples_taken);
@@ -291,8 +301,10 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
     if (decision.resent > 0 && reader.resend_reason.empty())
         reader.resend_reason = resend_beside_writer;
     if (!decision.repeats.empty()) reader.resend_reason = resend_after_reordering;
-    decision.unordered_after =
-        std::min(decision.unordered_after, reader.round.input().newer_after());
+    // Repeats are the newest values, so only later arrivals can be newer.
+    if (decision.has_history || reader.is_open())
+        decision.unordered_after =
+            std::min(decision.unordered_after, reader.round.input().newer_after());
     State next =
         decision.owed.empty() && reader.request.is_resend_only ? State::done : State::decided;
     // A HEARTBEAT would end the reader's history, so none is sent while it may be empty.
@@ -315,6 +327,7 @@ void Delivery::share_with_siblings(const LateReader& reader) {
         }
         const ArrivalSet added = reader.decision.owed.without(decision.owed);
         if (added.empty()) continue;
+        sibling.request.has_joined = true;
         decision.owed.add(added);
         decision.spans.add(added);
         decision.unordered_after =

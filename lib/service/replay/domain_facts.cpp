@@ -43,6 +43,17 @@ bool is_foreign(const ServedGroup& group, const Publisher& publisher, const Late
     return !discovery::could_discover(publisher.location, reader.location);
 }
 
+// The timestamp of its announcement tells the reader's age, unless another host's clock is wrong.
+// A reader that seems older than it is loses values to missed samples, so a great age is
+// distrusted.
+Duration age_of(const discovery::EndpointData& reader, WallTime now) {
+    constexpr Duration longest_outage = std::chrono::minutes{10};
+    if (!reader.created.valid()) return Timing::rediscovery;
+    const Duration age = now - to_wall_time(reader.created);
+    if (age >= Duration{} && age <= longest_outage) return age;
+    return std::min(std::chrono::abs(age), Timing::rediscovery);
+}
+
 // Whether a periodic announcement may still be needed for a writer to discover the reader.
 bool has_just_started(const LateReader& reader) {
     return after(reader.created, Timing::periodic_repair) > reader.appeared;
@@ -73,6 +84,11 @@ Duration time_to_discover(const Window& window,
     const VendorId present = window.is_writer_new ? reader.data.vendor : writer.data.vendor;
     const VendorId starting = window.is_writer_new ? writer.data.vendor : reader.data.vendor;
     return discovery::time_to_meet(present, starting, window.is_between_hosts);
+}
+
+// For crash cover a remembered writer counts until its end is seen, or its lease has expired.
+bool has_endpoint(const ServedGroup& group, const Guid& source, bool has_lease) {
+    return group.has_writer_of(source) || (group.policy.is_cover() && has_lease);
 }
 
 // The part of a writer's state that follows from its stored record.
@@ -134,12 +150,7 @@ LateReader DomainFacts::describe(const ServedGroup& group,
                             discovery::may_match(group.replay, reader);
     late.knows_us = from_.replay.is_known_by(reader.guid, group.replay.guid.entity);
     late.has_other_type = have_other_type_hash(group.replay.qos, reader.qos);
-    // The timestamp of its announcement tells the reader's age, unless another host's clock is
-    // wrong.
-    const Duration age = reader.created.valid()
-                             ? std::chrono::abs(now.wall - to_wall_time(reader.created))
-                             : Timing::rediscovery;
-    late.created = now.mono - std::min(age, Timing::rediscovery);
+    late.created = now.mono - age_of(reader, now.wall);
     late.present_since = now.mono - Timing::probe_answer;
     if (const discovery::RemoteParticipant* owner = spdp.find(prefix)) {
         late.ignores_vendor_policies =
@@ -224,7 +235,11 @@ Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader)
         window.since = MonoTime::min();
     window.is_writer_new =
         !is_back && (reader.appeared <= writer.appeared || reader.entry != LateReader::Entry::late);
-    window.is_trusted = !is_back && may_have_matched_before_start(window, reader);
+    // A new writer on another host may have been out of the reader's reach until now.
+    const bool may_be_cut_off = !discovery::have_same_host(writer.location, reader.location) &&
+                                !from_.publishers.life_of(writer.source).was_live_before_start;
+    window.is_trusted =
+        !is_back && !may_be_cut_off && may_have_matched_before_start(window, reader);
     if (const auto status = from_.writers.status(writer.data.guid))
         window.written = status->committed;
 
@@ -248,7 +263,7 @@ bool DomainFacts::may_have_matched_before_start(const Window& window,
     if (window.since >= after(started_, context_.timing().writer_answer)) return false;
     if (reader.entry == LateReader::Entry::stayed) return true;
     // A reader without a record gets the newest values in any case.
-    return !reader.rule.drops_older() && !(reader.precedes_daemon && has_just_started(reader));
+    return !reader.rule.drops_older() && !has_just_started(reader);
 }
 
 // Whether the writer may send the reader samples from before their match.
@@ -303,15 +318,17 @@ WriterEvidence DomainFacts::evidence(const Guid& writer,
     if (group == nullptr || !status) return known;
     known.received = status->received;
     const SourceWriter& source = group->writers.at(writer);
+    known.last_unregister = source.last_unregister;
+    known.is_unheard = !has_all_samples(source, status);
     known.first_written = source.first_written;
     // A writer that wrote before the daemon found it is no new process but one whose link is back,
     // so the reader finds it only by a periodic announcement.
     const bool has_skipped = status->received.value > static_cast<std::int64_t>(status->samples);
-    known.has_backlog =
+    const bool has_backlog =
         source.appeared > reader.appeared &&
         (!source.location.is_local || !reader.location.is_local) &&
         (has_skipped || after(source.first_written, Timing::endpoint_discovery) < source.appeared);
-    known.is_responsive = known.is_responsive && !known.has_backlog;
+    known.is_responsive = known.is_responsive && !has_backlog;
     // Without a HEARTBEAT, as after a restart, the writer is taken to hold only its last sample.
     const SequenceNumber first = status->heartbeat_seen
                                      ? first_held(source, *status)
@@ -410,11 +427,10 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
     const Publisher& publisher = life.publisher;
     WriterState result = recorded_state(group, publisher, reader);
 
-    // Is the writer live? For crash cover it is until its end is seen.
-    result.is_live =
-        publisher.is_live() && (group.has_writer_of(source) || group.policy.is_cover());
-    result.has_ended = !result.is_live;
+    // Is the writer live?
     const auto* owner = from_.writers.participants().find(source.prefix);
+    result.is_live = publisher.is_live() && has_endpoint(group, source, owner != nullptr);
+    result.has_ended = !result.is_live;
     const MonoTime heard = owner != nullptr && result.is_live ? owner->heard : MonoTime::min();
     result.last_heard = std::max(heard, life.ended);
     result.has_successor = publisher.is_live() && (owner != nullptr || !result.is_live) &&
@@ -424,6 +440,10 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
     result.is_heard = publisher.origin == Publisher::Origin::discovered &&
                       (publisher.is_live() || reader.entry == LateReader::Entry::returned ||
                        life.ended > reader.present_since);
+    // The program is back, but its run from before the daemon's start has ended unseen.
+    if (life.absent_endpoint != Guid{} && reader.was_served_before() &&
+        decider_for(group, reader).has_windows())
+        result.ended_unseen = MonoTime::min();
     if (!result.is_live && decider_for(group, reader).has_windows()) {
         if (may_have_met_unseen(life, reader)) result.ended_unseen = life.ended;
         result.was_beside_reader = result.ended_unseen && was_cut_off_with(life, reader);

@@ -4,6 +4,7 @@
 #include "service/replay/decider.hpp"
 #include "service/replay/late_reader.hpp"
 #include "service/replay/writer_history.hpp"
+#include "service/rules/observed_groups.hpp"
 #include "service/rules/topic_kind.hpp"
 
 #include <algorithm>
@@ -11,17 +12,38 @@
 namespace durability::service {
 namespace {
 
+// When a writer was last heard that has ended, or is silent, and may have unrecorded samples. The
+// backlogs of writers that were discovered with it are no newer.
+std::optional<MonoTime> last_unheard_end(const ReaderScope& scope) {
+    MonoTime last = scope.reader.settling.unheard().last_unheard_end();
+    for (const auto& [writer, pair] : scope.reader.settling.pairs()) {
+        if (pair.answer() != Pair::Answer::none) continue;
+        const WriterEvidence known = scope.evidence(writer, pair);
+        if (known.is_unheard) last = std::max(last, known.heard);
+    }
+    if (last == MonoTime::min() || !scope.decider().has_windows()) return std::nullopt;
+    return after(last, Timing::endpoint_discovery);
+}
+
+// Whether the reader keeps every sample of a kept group of the topic.
+bool reads_log(const ReaderScope& scope) {
+    return std::ranges::any_of(scope.competing_groups(), [&](const ServedGroup* group) {
+        return scope.decider().ordering(*group, scope.reader).kind == OrderingRule::Kind::log;
+    });
+}
+
 // Which values a writer may have replaced at the reader, in an outage that it has not outlived.
 void add_unheard(const ReaderScope& scope, RoundInput& input) {
     const LateReader& reader = scope.reader;
     const bool is_keep_last = scope.group.meta.contract.history == ContractHistory::keep_last;
     if (has_frames(scope.group) || discovery::ignores_older_values(reader.data) ||
-        !(is_keep_last || reader.rule.drops_older()))
+        !(is_keep_last || reader.rule.drops_older()) ||
+        (is_observed(scope.group) && reads_log(scope)))
         return;
-    std::optional<MonoTime> until;
-    MonoTime link_returned = reader.settling.unheard_until();
+    std::optional<MonoTime> until = last_unheard_end(scope);
+    MonoTime link_returned = reader.settling.unheard().link_returned();
     for (const auto& [source, state] : input.writers) {
-        if (!reader.was_served_before()) break;
+        if (!reader.settling.has_record()) break;
         until = std::max(until, state.ended_unseen);
         if (state.was_beside_reader && reader.was_cut_off)
             link_returned = std::max(link_returned, reader.appeared);
@@ -33,7 +55,8 @@ void add_unheard(const ReaderScope& scope, RoundInput& input) {
         input.reader.left_at = reader.request.left_at;
         input.gaps.is_behind_link = true;
     }
-    if (until) input.gaps.unheard_after = scope.progress.arrival_at(*until);
+    if (until)
+        input.gaps.unheard_after = std::max(scope.progress.arrival_at(*until), input.backlog.last);
 }
 
 // The writers of the group's stored samples.
@@ -85,9 +108,14 @@ void add_share(const ReaderScope& scope, const Guid& guid, const Pair& pair, Rou
     share.outranks_daemon = qos.ownership == OwnershipKind::exclusive && qos.ownership_strength > 0;
     for (const auto& [origin, numbers] : own->relayed.within(share.history))
         input.shares[origin].relayed.push_back({numbers, source});
-    const std::optional<WriterDepth> depth = depth_of(own->data);
+    std::optional<WriterDepth> depth = depth_of(own->data);
+    // A KEEP_ALL writer drops only what it unregisters.
+    if (!depth && input.reader.doubts.lacks.contains(source)) depth = {SIZE_MAX, true};
+    // The samples that are still on their way are no holes in the store.
+    SequenceRange received = pair.held();
+    if (pair.is_ahead(evidence)) received.last = evidence.received;
     if (depth && scope.group.meta.key.keyed && !input.rule.drops_older())
-        input.sparse_writers.insert_or_assign(source, HeldSamples(*depth, pair.held()));
+        input.sparse_writers.insert_or_assign(source, HeldSamples(*depth, received));
 }
 
 // What the probes and the settling windows have shown.
@@ -101,7 +129,10 @@ void add_answers(const ReaderScope& scope, RoundInput& input) {
         if (!input.is_cover && settling.sender_of(source) == nullptr)
             input.writers[source].is_live = false;
         // The writer may have sent what it held, although the daemon does not count on that.
-        if (!pair.held().empty() && (is_silent || !may_keep_history(scope.group, source)))
+        const bool has_met =
+            pair.has_ended() && pair.traits.serves_history && input.writer(source).is_heard;
+        if ((is_silent && has_met) ||
+            (!pair.held().empty() && (is_silent || !may_keep_history(scope.group, source))))
             input.writers[source].heard_after = 0;
     }
     for (const auto& [source, lack] : input.reader.doubts.lacks) {
@@ -131,7 +162,8 @@ RoundInput build_round_input(const ReaderScope& scope,
                      .backlog = scope.progress.backlog(),
                      .samples_taken = samples_taken,
                      .is_cover = scope.group.policy.is_cover(),
-                     .is_resend_only = reader.request.is_resend_only};
+                     .is_resend_only = reader.request.is_resend_only,
+                     .repeats_at_once = reader.request.repeats_at_once};
     if (reader.request.spares_sibling) input.rule.kind = OrderingRule::Kind::newest_only;
     for (const ServedGroup* group : groups) {
         if (group != &scope.group) add_writers(scope, *group, input);

@@ -44,6 +44,9 @@ struct LateReader {
     struct Request {
         bool is_resend_only{false};
         bool spares_sibling{false};  // so only the newest values are resent
+        bool repeats_at_once{false};
+        bool has_joined{false};                   // the reader also gets what only a sibling needs
+        MonoTime sibling_since{MonoTime::max()};  // see oldest_sibling_with_depth()
         Arrival left_at{store::max_arrival};
         std::map<Guid, Arrival> released{};
     };
@@ -53,7 +56,7 @@ struct LateReader {
     std::optional<std::uint64_t> daemon_run;  // set for the ingest reader of another daemon
     Entry entry{Entry::late};
     MonoTime appeared{};
-    MonoTime created{};           // at most Timing::rediscovery before `appeared`
+    MonoTime created{};           // by the timestamp of its announcement
     MonoTime present_since{};     // from when it may have received the samples of live writers
     bool precedes_daemon{false};  // it may have been there before the daemon started
     bool was_cut_off{false};      // so its writers may have to discover it again
@@ -104,6 +107,12 @@ struct LateReader {
     [[nodiscard]] bool asks_for_history() const;
     // Whether the order in which it gets the values of an instance can leave it in a wrong state.
     [[nodiscard]] bool needs_repeats() const;
+    // Since when the reader may have values that a stored one would replace. max(): it keeps them
+    // all.
+    [[nodiscard]] MonoTime overwritable_since() const {
+        if (rule.kind == OrderingRule::Kind::log) return MonoTime::max();
+        return was_served_before() ? MonoTime::min() : created;
+    }
     [[nodiscard]] bool is_open() const {
         return !decision.promised.empty() || !decision.deferred.empty() || !orphaned.empty();
     }

@@ -106,7 +106,13 @@ bool Pair::step(const WriterEvidence& known, const Timing& timing, MonoTime now,
         if (answer_ == Answer::pending) answer_ = Answer::none;
     }
     if (!is_active()) return false;
-    window_.competes = window_.competes || (known.has_backlog && traits.serves_history);
+    // A writer without a history still sends what it holds for lack of an acknowledgement.
+    if (!traits.serves_history && !window_.is_writer_new &&
+        (known.missed > window_.since || !held_.empty()))
+        window_.competes = true;
+    // A writer of any depth drops the instances that it unregisters.
+    window_.may_drop =
+        window_.may_drop || (!window_.is_outage && known.last_unregister > window_.written);
     const MonoTime end = end_of(window_, known);
     if (phase_ == Phase::settled && now >= due_) {
         due_ = MonoTime::max();

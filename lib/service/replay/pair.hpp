@@ -21,13 +21,13 @@ struct WriterEvidence {
     MonoTime heard{MonoTime::min()};  // when the writer's process was last heard
     // The history that the writer announced last. Nothing: the daemon has not matched it.
     std::optional<SequenceRange> held{};
-    SequenceNumber received{};                // by the daemon
+    SequenceNumber received{};  // by the daemon
+    SequenceNumber last_unregister{};
+    bool is_unheard{false};                   // see has_all_samples()
     MonoTime first_written{MonoTime::max()};  // see SourceWriter
     // Writer and reader know each other's participant, and both have answered every probe.
     bool is_responsive{false};
     bool is_reader_unreachable{false};
-    // The writer has come back over a link, with samples from the time of the outage.
-    bool has_backlog{false};
     MonoTime missed{MonoTime::min()};  // when either last left a probe unanswered
     // When the two have discovered each other at the latest, by how long the daemon took for each.
     MonoTime discovered_by{MonoTime::min()};

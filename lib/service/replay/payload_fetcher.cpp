@@ -41,7 +41,11 @@ store::ListedSample listed_of(const store::ReadSample& sample, std::uint64_t ins
 // Whether the reader will soon have numbers for its share, which may hold any arrival.
 bool is_about_to_send(const LateReader& reader) {
     using State = LateReader::State;
-    if (reader.state == State::waiting) return !reader.types_may_differ && reader.reason.empty();
+    // A mere order check sends only newest values, which may come last.
+    const bool only_repeats =
+        reader.request.is_resend_only && reader.settling.doubts().lacks.empty();
+    if (reader.state == State::waiting)
+        return !reader.types_may_differ && reader.reason.empty() && !only_repeats;
     return reader.state == State::deciding || reader.state == State::decided ||
            reader.state == State::recording;
 }
@@ -198,7 +202,7 @@ bool PayloadFetcher::screen(const Target& to, const Stored& sample, Outgoing& re
     replay.instance = drops ? reader.rule.series_of(listed.instance, source) : 0;
     if (listed.instance == 0 || listed.lifecycle == Lifecycle::unregister) return true;
     for (Settling* settling : told)
-        settling->on_sent(reader, listed, is_outdated);
+        settling->on_sent(reader, listed, is_outdated || reader.request.has_joined);
     return true;
 }
 

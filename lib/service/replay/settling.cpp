@@ -44,20 +44,32 @@ void Settling::start(const ReaderScope& scope, const GuidPrefix& process) {
         const Covered* const record =
             scope.progress.find({group->replay.guid.entity, process}, reader.data.guid);
         const Covered known = record != nullptr && reader.was_served_before() ? *record : Covered{};
+        has_record_ = has_record_ || record != nullptr;
         autodisposing_.insert(known.autodisposing.begin(), known.autodisposing.end());
         order.unknown_after =
             std::min(order.unknown_after, known.unordered_after.value_or(store::max_arrival));
-        for (const Guid& source : group->authors) {
-            const Arrival after = known.unconfirmed_after(source).value_or(store::max_arrival);
-            if (after != store::max_arrival) doubts_.add(source, {after}, resend_after_restart);
-            // The writers of the last run may have sent their histories while the daemon was down.
-            if ((known.unconfirmed_after(source) ||
-                 scope.facts.writer_state(*group, source, reader).heard_after == 0) &&
-                may_keep_history(*group, source))
-                order.competing.insert(source);
-        }
+        for (const Guid& source : group->authors)
+            restore(scope, *group, source, known);
         for (const auto& [guid, writer] : group->writers)
             on_matched(scope, writer);
+    }
+}
+
+void Settling::restore(const ReaderScope& scope,
+                       const ServedGroup& group,
+                       const Guid& source,
+                       const Covered& known) {
+    const WriterState state = scope.facts.writer_state(group, source, scope.reader);
+    const std::optional<Arrival> after = known.unconfirmed_after(source);
+    if (after && *after != store::max_arrival) doubts_.add(source, {*after}, resend_after_restart);
+    // The writer has come and gone in this run, before the daemon has found the reader again.
+    if (known.is_there() && scope.decider().has_windows() && !state.is_live &&
+        state.last_heard > group.opened)
+        doubts_.add(source, {scope.progress.arrival_at(group.opened)}, resend_after_short_life);
+    // The writers of the last run may have sent their histories while the daemon was down.
+    if ((after || state.heard_after == 0) && may_keep_history(group, source)) {
+        doubts_.order.competing.insert(source);
+        unsettled_.insert(source);
     }
 }
 
@@ -107,8 +119,8 @@ void Settling::on_matched(const ReaderScope& scope, const SourceWriter& writer) 
     // A writer that returns with the reader may end before it has said what it wrote meanwhile.
     if (scope.reader.was_cut_off && is_beside_remote_reader(scope, *pair) &&
         scope.reader.state == LateReader::State::waiting && !scope.reader.has_decided) {
-        cut_off_.suspect(guid);
-        cut_off_.on_outage(scope.reader.appeared);
+        unheard_.suspect(guid);
+        unheard_.on_outage(scope.reader.appeared);
     }
     // The reader may have discovered the writer before the daemon did; see check_backlogs().
     if (served_ != MonoTime::min() && writer.samples == 0) {
@@ -122,8 +134,8 @@ void Settling::on_matched(const ReaderScope& scope, const SourceWriter& writer) 
 void Settling::open_discovery_window(const ReaderScope& scope, const SourceWriter& writer) {
     Pair& pair = pairs_.at(writer.data.guid);
     Window window = scope.facts.window(writer, scope.reader);
-    // The daemon's last run had not finished its order check.
-    if (doubts_.order.competing.contains(writer.source) && window.since == MonoTime::min()) {
+    // The window was open when the daemon's last run ended, and a link may have been down since.
+    if (unsettled_.erase(writer.source) != 0 && window.since == MonoTime::min()) {
         window.since = scope.now;
         window.may_drop = false;
         window.competes = pair.traits.serves_history;
@@ -146,8 +158,9 @@ void Settling::on_answer(const Guid& writer, SequenceRange held, MonoTime now) {
 void Settling::on_end(const ReaderScope& scope, const EndedWriter& ended) {
     if (const auto pair = pairs_.find(ended.writer); pair != pairs_.end()) {
         pair->second.on_end(ended, doubts_);
+        if (ended.is_unheard) unheard_.on_unheard_end(ended.last_heard);
         if (is_beside_remote_reader(scope, pair->second))
-            cut_off_.suspect(ended.writer, ended.has_exited ? ended.last_heard : MonoTime::max());
+            unheard_.suspect(ended.writer, ended.has_exited ? ended.last_heard : MonoTime::max());
     }
     if (ended.disposes_after) autodisposing_.erase(ended.source);  // the store has the disposes
     if (ended.group != &scope.group) return;
@@ -173,13 +186,12 @@ bool Settling::on_reader_answered(const ReaderScope& scope, std::optional<Outage
         if (!since && is_long) since = outage->since;
         if (since) doubts_.add(source, {scope.progress.arrival_at(*since)}, resend_after_outage);
     }
-    const bool has_link_failed = outage && outage->silence == Reachability::Silence::link_failure;
-    if (!is_long && !has_link_failed) {
-        cut_off_.on_no_outage();
+    if (!outage) {
+        unheard_.on_no_outage();
         return !ended.empty() || !unchecked_.empty();
     }
-    open_outage_windows(scope, *outage);
-    cut_off_.on_outage(scope.now, 2 * (is_long ? Timing::unreachable : Timing::probe_answer));
+    if (outage->silence >= Reachability::Silence::link_failure) open_outage_windows(scope, *outage);
+    ask_cut_off_writers(scope, *outage);
     return true;
 }
 
@@ -209,11 +221,21 @@ void Settling::open_outage_windows(const ReaderScope& scope, const Outage& outag
             Pair* const pair = pair_with(scope, writer);
             if (pair == nullptr) continue;
             if (outage.is_long() || pair->traits.crosses_link) pair->open(window);
-            if (!is_beside_remote_reader(scope, *pair)) continue;
-            cut_off_.suspect(guid);
+        }
+    }
+}
+
+void Settling::ask_cut_off_writers(const ReaderScope& scope, const Outage& outage) {
+    for (const ServedGroup* group : scope.competing_groups()) {
+        for (const auto& [guid, writer] : group->writers) {
+            const Pair* const pair = pair_with(scope, writer);
+            if (pair == nullptr || !is_beside_remote_reader(scope, *pair)) continue;
+            unheard_.suspect(guid);
             ask(scope, writer);
         }
     }
+    unheard_.on_outage(scope.now,
+                       2 * (outage.is_long() ? Timing::unreachable : Timing::probe_answer));
 }
 
 void Settling::on_copied(const Guid& source, Arrival after) {
@@ -247,7 +269,8 @@ void Settling::on_sent(const LateReader& sender,
     if (is_outdated || (!input.rule.drops_older() && input.reader.has_other_input))
         order.samples_taken.reset();
     // Another writer's value can be newer although it arrived earlier, as before an autodispose.
-    order.first_sent = input.writers.size() > 1 ? 0 : std::min(order.first_sent, value.arrival);
+    order.first_sent =
+        is_outdated || input.writers.size() > 1 ? 0 : std::min(order.first_sent, value.arrival);
     order.summary = std::min(order.summary, sender.decision.unordered_after);
     const std::uint64_t series = input.rule.series_of(value.instance, value.id.writer);
     if (const auto last = order.sent.find(series); last != order.sent.end()) {
@@ -390,7 +413,7 @@ void Settling::step(const ReaderScope& scope) {
     for (auto& [writer, pair] : pairs_) {
         if (pair.is_assumed())
             assumption_ = "a short-lived writer may not have discovered the reader";
-        if (pair.answer() == Pair::Answer::given && !pair.has_ended()) cut_off_.on_answer(writer);
+        if (pair.answer() == Pair::Answer::given && !pair.has_ended()) unheard_.on_answer(writer);
         if (!pair.is_active() && pair.answer() != Pair::Answer::pending) continue;
         const WriterEvidence known = scope.evidence(writer, pair);
         const bool probes = pair.step(known, scope.timing, scope.now, doubts_);
@@ -410,7 +433,14 @@ void Settling::drop_obsolete(const ReaderScope& scope) {
     const std::set<Guid>& authors = scope.group.authors;
     std::erase_if(doubts_.lacks, [&](const auto& one) { return !authors.contains(one.first); });
     if (scope.reader.state != LateReader::State::done) return;
-    std::erase_if(pairs_, [](const auto& one) { return one.second.has_ended(); });
+    // The crashed run of a restarted writer stays until its lease ends, or each round would wait
+    // for it.
+    std::erase_if(pairs_, [&](const auto& one) {
+        const auto& [writer, pair] = one;
+        return pair.has_ended() &&
+               !(pair.answer() == Pair::Answer::none && writer != pair.traits.source &&
+                 scope.evidence(writer, pair).held);
+    });
     std::erase_if(autodisposing_, [&](const auto& one) {
         return !authors.contains(one.first) && !pairs_.contains(one.first);
     });

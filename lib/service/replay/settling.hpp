@@ -3,10 +3,10 @@
 #pragma once
 
 #include "service/core/covered.hpp"
-#include "service/replay/cut_off_writers.hpp"
 #include "service/replay/decider.hpp"
 #include "service/replay/pair.hpp"
 #include "service/replay/short_outages.hpp"
+#include "service/replay/unheard_writers.hpp"
 
 namespace durability::service {
 
@@ -37,8 +37,11 @@ class Settling {
     // The daemon sends a value, in the round of `sender`: the same reader with any group.
     // `is_outdated`: only a sibling reader needs the value.
     void on_sent(const LateReader& sender, const store::ListedSample& value, bool is_outdated);
-    // Another daemon serves the reader, or none can, so no doubt is this daemon's to resolve.
-    void on_not_served() { doubts_ = {}; }
+    // Another daemon serves the reader, or none can. This daemon answers only for what it has sent.
+    void on_not_served() {
+        doubts_.lacks.clear();
+        if (doubts_.order.sent.empty()) doubts_ = {};
+    }
     void on_frame_sent(const std::string& frame, const Guid& source) { frames_[frame] = source; }
 
     // --- rounds
@@ -64,11 +67,14 @@ class Settling {
     [[nodiscard]] const Doubts& doubts() const { return doubts_; }
     [[nodiscard]] const Doubts& round_doubts() const { return round_doubts_; }
     [[nodiscard]] const std::map<Guid, Pair>& pairs() const { return pairs_; }
-    [[nodiscard]] MonoTime unheard_until() const { return cut_off_.unheard_until(); }
+    [[nodiscard]] const UnheardWriters& unheard() const { return unheard_; }
     // Whether the writer appeared after the daemon's last values, and has shown no earlier sample.
     [[nodiscard]] bool is_after_replay(const SourceWriter& writer) const {
         return writer.appeared > served_ && !round_doubts_.order.overtaken.contains(writer.source);
     }
+    // Whether any group of the topic had served the reader before this match.
+    [[nodiscard]] bool has_record() const { return has_record_; }
+    [[nodiscard]] bool is_reader_silent() const { return silent_since_ != MonoTime::max(); }
     // Whether no window is open and no doubt is left.
     [[nodiscard]] bool is_settled() const;
     // For the status: what the reader may lack although no doubt was raised. Empty: nothing.
@@ -82,9 +88,14 @@ class Settling {
   private:
     // Null: the writer does not match the reader.
     [[nodiscard]] Pair* pair_with(const ReaderScope& scope, const SourceWriter& writer);
+    void restore(const ReaderScope& scope,
+                 const ServedGroup& group,
+                 const Guid& source,
+                 const Covered& known);
     void gather_evidence(const ReaderScope& scope, const Guid& writer, MonoTime end = {});
     void open_discovery_window(const ReaderScope& scope, const SourceWriter& writer);
     void open_outage_windows(const ReaderScope& scope, const Outage& outage);
+    void ask_cut_off_writers(const ReaderScope& scope, const Outage& outage);
     void check_backlogs(const ReaderScope& scope);
     void note_short_outage(const ReaderScope& scope, const Outage& outage);
     void take_ended_competitors(const ReaderScope& scope);
@@ -104,8 +115,10 @@ class Settling {
     MonoTime served_{MonoTime::min()};  // when the reader last acknowledged values of the daemon
     std::set<std::uint64_t> replayed_;  // see Reordering
     MonoTime silent_since_{MonoTime::max()};
+    bool has_record_{false};
+    std::set<Guid> unsettled_;  // by the last run, until their writers are found
     ShortOutages short_outages_;
-    CutOffWriters cut_off_;
+    UnheardWriters unheard_;
     // The sources that have ended since the reader's last answer, and when each was last heard.
     // max(): short outages do not concern it.
     std::map<Guid, MonoTime> ended_;

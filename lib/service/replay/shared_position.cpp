@@ -42,6 +42,15 @@ bool has_stricter_sibling(const LateReader& reader, const Siblings& readers) {
            });
 }
 
+MonoTime oldest_sibling_with_depth(const LateReader& reader, const Siblings& readers) {
+    MonoTime since = MonoTime::max();
+    for (const auto& [guid, sibling] : readers) {
+        if (reader.shares_position() && sibling.wants_history())
+            since = std::min(since, sibling.overwritable_since());
+    }
+    return since;
+}
+
 // A reader that is still catching up takes any DATA that arrives before its own GAP.
 bool may_overhear(const LateReader& sibling, const LateReader& reader) {
     return sibling.shares_position() &&

@@ -23,6 +23,9 @@ using Siblings = std::map<Guid, LateReader>;  // the readers of one delivery
 [[nodiscard]] bool is_sibling_in_round(const LateReader& reader, const Siblings& readers);
 // Whether a resend of the reader's older samples would reach a sibling that keeps only one value.
 [[nodiscard]] bool has_stricter_sibling(const LateReader& reader, const Siblings& readers);
+// Since when a sibling exists at which a resend to the reader can overwrite a value. max(): none
+// does.
+[[nodiscard]] MonoTime oldest_sibling_with_depth(const LateReader& reader, const Siblings& readers);
 // Whether the reader's round can reach the sibling without being that sibling's round too.
 [[nodiscard]] bool may_overhear(const LateReader& sibling, const LateReader& reader);
 // Whether `sibling` must also take the samples that are decided for `reader`, because a GAP would

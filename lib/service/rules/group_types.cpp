@@ -132,7 +132,12 @@ void GroupTypes::ask(ServedGroup& group, const GuidPrefix& peer, Now now) {
 
 // Somebody new may answer where others have been silent for long.
 void GroupTypes::ask_too(ServedGroup& group, const discovery::EndpointData& endpoint, Now now) {
-    if (group.types.overdue && has_type(endpoint, *group.types.wanted.minimal))
+    // Ownership cannot be judged without keys, so an EXCLUSIVE topic waits only for one retry.
+    const GroupKey& key = group.meta.key;
+    const bool is_urgent =
+        key.keyed && key.ownership == OwnershipKind::exclusive &&
+        after(now.mono, patience_with_keys - Timing::endpoint_discovery) > group.types.wait_until;
+    if ((group.types.overdue || is_urgent) && has_type(endpoint, *group.types.wanted.minimal))
         ask(group, endpoint.guid.prefix, now);
 }
 

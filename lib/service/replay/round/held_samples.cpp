@@ -17,12 +17,13 @@ std::size_t HeldSamples::count(std::uint64_t instance, SequenceRange range) cons
                                     std::ranges::lower_bound(found->second, range.first));
 }
 
-// The numbers up to the last stored one that the store has no sample for.
+// The numbers up to the last stored or announced one that the store has no sample for.
 std::size_t HeldSamples::unstored(SequenceRange range) const {
     const auto first = std::ranges::lower_bound(instances_, range.first, {}, &Entry::first);
     const auto end = std::ranges::upper_bound(instances_, range.last, {}, &Entry::first);
     if (first >= end) return 0;
-    const SequenceNumber last = std::min(range.last, instances_.back().first);
+    const SequenceNumber last =
+        std::min(range.last, std::max(instances_.back().first, heartbeat_.last));
     return static_cast<std::size_t>(last.value - range.first.value + 1 - (end - first));
 }
 

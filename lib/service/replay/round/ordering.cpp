@@ -56,8 +56,17 @@ bool NewestValues::outdates(const OrderingRule& rule,
                             std::uint64_t instance,
                             const OrderedValue& sample,
                             Arrival arrival) const {
+    // Clocks and arrivals together can rank three values in a circle, which would leave no newest.
+    const auto is_replaced_on_its_host = [&](const OrderedValue& value) {
+        return value.id.writer != sample.id.writer && !have_one_clock(value, sample) &&
+               has(instance, [&](const OrderedValue& later) {
+                   return have_one_clock(later, value) && rule.outdates(later, value) &&
+                          rule.outdates(sample, later);
+               });
+    };
     return !values_.empty() && has(instance, [&](const OrderedValue& value) {
-        return value.replayed_as < arrival && rule.outdates(value, sample);
+        return value.replayed_as < arrival && rule.outdates(value, sample) &&
+               !is_replaced_on_its_host(value);
     });
 }
 

@@ -22,7 +22,7 @@ class RepeatCheck {
     // the risk that a repeat may take of overwriting a value that the store lacks.
     [[nodiscard]] bool needs_repeat() const {
         if (!is_newest_value() || !may_be_sent() || is_safe_from_older_values()) return false;
-        if (daemon_sent_older()) return true;
+        if (daemon_sent_older() || round_.follows_chosen(sample_)) return true;
         const bool risks_missed = may_overwrite_missed(sample_, round_);
         const bool risks_unheard = may_overwrite_unheard(sample_, round_);
         if (daemon_may_have_sent_older()) {
@@ -56,13 +56,15 @@ class RepeatCheck {
     }
 
     // A live writer's value stays if it was written after the daemon's samples had arrived. While
-    // the writer has the instance registered, the reader's own QoS may also reject older values.
+    // its sender has the instance registered, the reader's own QoS may also reject older values.
     [[nodiscard]] bool is_safe_from_older_values() const {
         const WriterShare* const share = round_.input().share(sample_.id.writer);
+        const bool has_sender =
+            share != nullptr || round_.input().reader.acknowledged.contains(sample_.arrival);
+        if (rule_.by_source_timestamp && has_sender && !sample_.is_left) return true;
         if (share == nullptr) return false;
         return value_.id.number > share->fence ||
-               (share->outranks_daemon && round_.live_sender(sample_) != nullptr) ||
-               (rule_.by_source_timestamp && !sample_.is_left);
+               (share->outranks_daemon && round_.live_sender(sample_) != nullptr);
     }
 
     [[nodiscard]] bool daemon_sent_older() const {
@@ -115,7 +117,8 @@ class RepeatCheck {
 
 bool needs_repeat(const store::ListedSample& sample, const Round& round) {
     const bool has_instance = sample.instance != 0;
-    return has_instance && !round.input().reader.doubts.order.empty() &&
+    const RoundInput& input = round.input();
+    return has_instance && (input.repeats_at_once || !input.reader.doubts.order.empty()) &&
            RepeatCheck(sample, round).needs_repeat();
 }
 

@@ -16,7 +16,7 @@ Round::Round(RoundInput input, NewestValues known)
 void Round::survey(std::span<const store::ListedSample> page, bool is_own) {
     const bool drops_older = input_.rule.drops_older();
     // A history's reader gets older values too, so values are compared only for these reasons.
-    const bool compares = drops_older || !input_.reader.doubts.empty() ||
+    const bool compares = drops_older || input_.repeats_at_once || !input_.reader.doubts.empty() ||
                           input_.gaps.has_lost_values() || input_.has_contested_disposes();
     for (const store::ListedSample& sample : page) {
         count_stored(sample, is_own);
@@ -69,6 +69,8 @@ void Round::note_overwritten(const std::map<Guid, store::ReplacedInstances>& sou
 }
 
 void Round::note_chosen(const store::ListedSample& sample) {
+    if (input_.repeats_at_once && !input_.shares.empty() && is_value(sample))
+        chosen_[input_.rule.series_of(sample.instance, sample.id.writer)] = value_of(sample);
     // A single writer's samples are stored in the order in which it wrote them.
     if (!input_.rule.drops_older() || input_.writers.size() < 2 || !is_value(sample)) return;
     OrderedValue value = value_of(sample);
@@ -76,10 +78,23 @@ void Round::note_chosen(const store::ListedSample& sample) {
     newest_.note(sample.instance, value);
 }
 
+bool Round::follows_chosen(const store::ListedSample& sample) const {
+    const auto last = chosen_.find(input_.rule.series_of(sample.instance, sample.id.writer));
+    return last != chosen_.end() && input_.rule.needs_repeat(value_of(sample), last->second);
+}
+
 // --- events
 
 void Round::on_live_sample(const LiveSample& live) {
-    if (input_.rule.drops_older()) newest_.note(live.instance, service::value_of(live));
+    if (!input_.rule.drops_older()) return;
+    OrderedValue value = service::value_of(live);
+    // The writer has restarted its sequence numbers since the survey.
+    const auto is_of_earlier_run = [&](const OrderedValue& known) {
+        return known.id.writer == live.id.writer && known.id.number >= live.id.number &&
+               !known.is_unstored && known.order.written < live.source_timestamp;
+    };
+    if (newest_.has(live.instance, is_of_earlier_run)) value.id.number = max_sequence_number;
+    newest_.note(live.instance, value);
 }
 
 WriterState& Round::update(const Guid& source) {
@@ -159,7 +174,9 @@ bool Round::may_be_evicted(const Guid& source, std::uint64_t instance) const {
     const WriterShare* const share = input_.share(source);
     if (share == nullptr) return is_overwritten || !known_early_.contains(source);
     const std::int64_t stored = stored_of_held_.contains(source) ? stored_of_held_.at(source) : 0;
-    return is_overwritten && stored <= share->held.last.value - share->held.first.value;
+    // A writer that holds nothing now may have sent the value before it dropped it.
+    return is_overwritten &&
+           (share->held.empty() || stored <= share->held.last.value - share->held.first.value);
 }
 
 bool Round::is_evicted(const Guid& source, std::uint64_t instance) const {
@@ -168,12 +185,15 @@ bool Round::is_evicted(const Guid& source, std::uint64_t instance) const {
 }
 
 // An evicted value is the newest again when its replacement has expired. So it is certainly older
-// only than a value of its own group, or than one that was written after all of that group.
+// only than a value of its own group, or than one that was written later.
 bool Round::outdates_evicted(const store::ListedSample& sample, const Guid& source) const {
     const WriterState& evicted = writer(source);
+    WallTime written = evicted.group_written;
+    if (const auto named = overwritten_.find(source); named != overwritten_.end())
+        written = std::min(written, named->second.written(sample.instance));
     const auto is_later = [&](const OrderedValue& one) {
         return writer(one.id.writer).group == evicted.group ||
-               to_wall_time(one.order.written) > evicted.group_written;
+               to_wall_time(one.order.written) > written;
     };
     return is_later(value_of(sample)) || newest_.has(sample.instance, is_later);
 }

@@ -27,7 +27,10 @@ class Round {
     // The second pass has chosen the sample, so no older value may follow it.
     void note_chosen(const store::ListedSample& sample);
     // Frees the memory that only the search needs.
-    void end_search() { held_.clear(); }
+    void end_search() {
+        held_.clear();
+        chosen_.clear();
+    }
 
     // --- events, until the reader has acknowledged the round
     void on_live_sample(const LiveSample& live);
@@ -47,6 +50,8 @@ class Round {
     [[nodiscard]] OrderedValue value_of(const store::ListedSample& sample) const;
     // Whether the sample can replace a value at this reader. An unregister replaces none.
     [[nodiscard]] bool is_value(const store::ListedSample& sample) const;
+    // With RoundInput::repeats_at_once: whether the sample must follow an older one of this round.
+    [[nodiscard]] bool follows_chosen(const store::ListedSample& sample) const;
     // Whether a settling window has left in doubt that the reader got the sample.
     [[nodiscard]] bool is_doubted(const store::ListedSample& sample) const;
     // Whether the sample's source has moved between groups, and the other group serves the sample.
@@ -90,6 +95,9 @@ class Round {
     std::map<std::tuple<Guid, SequenceNumber, Timestamp>, Arrival> other_copies_;
     // By source and instance, the arrival of the last value that an autodispose follows.
     std::map<std::pair<Guid, std::uint64_t>, Arrival> autodisposed_values_;
+
+    // From the second pass, the last value of each series; see follows_chosen().
+    std::map<std::uint64_t, OrderedValue> chosen_;
 
     // From events.
     std::map<Guid, WriterState> updated_writers_;

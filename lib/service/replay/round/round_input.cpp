@@ -54,8 +54,9 @@ bool RoundInput::has_contested_disposes() const {
 }
 
 bool RoundInput::needs_survey() const {
-    if (!reader.doubts.order.empty() || !sparse_writers.empty() || !moved.empty() ||
-        gaps.has_lost_values() || gaps.unheard_after != 0 || has_contested_disposes())
+    if ((repeats_at_once && !shares.empty()) || !reader.doubts.order.empty() ||
+        !sparse_writers.empty() || !moved.empty() || gaps.has_lost_values() ||
+        gaps.unheard_after != 0 || has_contested_disposes())
         return true;
     return rule.drops_older() && (writers.size() > 1 || reader.has_other_input || rule.is_one_map);
 }

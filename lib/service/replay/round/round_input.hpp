@@ -124,6 +124,9 @@ struct RoundInput {
     bool is_cover{false};            // so a source that is not in `writers` is withheld
     // The round only resolves doubts, so the verdicts of the reader's earlier round still count.
     bool is_resend_only{false};
+    // The round ends with the newest values. An outage could prevent a later repeat, and siblings
+    // would get it too.
+    bool repeats_at_once{false};
 
     [[nodiscard]] const WriterState& writer(const Guid& source) const;
     // Null: no live writer sends samples of the source.

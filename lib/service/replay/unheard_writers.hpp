@@ -1,6 +1,6 @@
-// The writers on a remote reader's own host. While the link to that host is down, they can give the
-// reader values that the daemon never gets. Only a writer's answer after the outage shows whether
-// it has done so. Pure.
+// The writers that may have given one reader values that the daemon never gets. Those on a remote
+// reader's own host can do so while the link is down, and any writer while the daemon is down. Only
+// the writer's answer afterwards shows whether it has done so. Pure.
 #pragma once
 
 #include "base/time.hpp"
@@ -13,7 +13,7 @@
 
 namespace durability::service {
 
-class CutOffWriters {
+class UnheardWriters {
   public:
     // The writer was cut off if the reader's next answer ends an outage. `exited`: when the daemon
     // got the writer's goodbye, if it did.
@@ -30,9 +30,12 @@ class CutOffWriters {
         if (unanswered_.size() > most_writers) unanswered_ = {{Guid{}, end}};
     }
     void on_answer(const Guid& writer) { unanswered_.erase(writer); }
+    // A writer on any host has ended before the daemon had caught up with it.
+    void on_unheard_end(MonoTime last_heard) { last_end_ = std::max(last_end_, last_heard); }
+    [[nodiscard]] MonoTime last_unheard_end() const { return last_end_; }
 
     // The end of the last outage after which a writer has not answered. min(): all have.
-    [[nodiscard]] MonoTime unheard_until() const {
+    [[nodiscard]] MonoTime link_returned() const {
         MonoTime last = MonoTime::min();
         for (const auto& [writer, end] : unanswered_)
             last = std::max(last, end);
@@ -45,6 +48,7 @@ class CutOffWriters {
 
     std::map<Guid, MonoTime> suspects_;
     std::map<Guid, MonoTime> unanswered_;
+    MonoTime last_end_{MonoTime::min()};
 };
 
 }  // namespace durability::service
