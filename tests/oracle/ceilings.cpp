@@ -7,7 +7,8 @@
 namespace oracle {
 namespace {
 
-// Readers in 1,000 scenarios, as Tally::table() prints them for the seeds from 10,000,001.
+// Readers in 1,000 scenarios, as Tally::table() prints them for the seeds from 10,000,001. The
+// duplicates of late readers, repeats and outages are from the 4,000 seeds from 768,421,395.
 constexpr std::size_t measured_scenarios = 10'000;
 
 struct Excuse {
@@ -18,7 +19,7 @@ struct Excuse {
 };
 
 constexpr Rate present_with_duplicates{224.4, 0.78, measured_scenarios};
-constexpr Rate late_with_duplicates{1984.5, 1.27, measured_scenarios};
+constexpr Rate late_with_duplicates{2063.3, 1.24, measured_scenarios};
 constexpr auto excuses = std::to_array<Excuse>({
     {Flaw::harm, Cause::received_in_that_order, 7.5, 2.22},
     {Flaw::harm, Cause::in_flight, 1.4, 1.57},
@@ -56,8 +57,8 @@ constexpr auto excuses = std::to_array<Excuse>({
     {Flaw::duplicate, Cause::foreign_dispose, 432.8, 1.62},
     {Flaw::duplicate, Cause::dropped_in_discovery, 1505.0, 1.57},
     {Flaw::duplicate, Cause::ended_in_discovery, 199.7, 1.83},
-    {Flaw::duplicate, Cause::newest_again, 1091.7, 2.11},
-    {Flaw::duplicate, Cause::outage, 2.6, 1.69},
+    {Flaw::duplicate, Cause::newest_again, 1208.0, 2.02},
+    {Flaw::duplicate, Cause::outage, 4.5, 1.66},
     {Flaw::not_stored, Cause::received_in_that_order, 1.5, 1.00},
     {Flaw::not_stored, Cause::awaited_owner, 0.2, 1.00},
     {Flaw::surplus, Cause::seemed_confined, 6.7, 0.99},

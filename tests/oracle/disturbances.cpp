@@ -28,13 +28,6 @@ class Disturber {
         return std::move(scenario_);
     }
 
-    Scenario interrupt() && {
-        const bool cuts_power = scenario_.network != Network::two_hosts && !one_in(3);
-        if (cuts_power) add_power_cut();
-        if (!cuts_power || one_in(2)) add_reloads();
-        return std::move(scenario_);
-    }
-
   private:
     std::size_t below(std::size_t bound) { return random_() % bound; }
     bool one_in(std::size_t cases) { return below(cases) == 0; }
@@ -129,10 +122,6 @@ class Disturber {
 
 Scenario disturb(Scenario scenario) {
     return Disturber(std::move(scenario)).disturb();
-}
-
-Scenario interrupt(Scenario scenario) {
-    return Disturber(std::move(scenario)).interrupt();
 }
 
 }  // namespace oracle

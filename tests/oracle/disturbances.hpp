@@ -8,7 +8,5 @@ namespace oracle {
 // `scenario` is from generate() for the simulator. Its steps keep their order, but may be delayed.
 // The disturbances follow from its seed, by a random stream of their own.
 [[nodiscard]] Scenario disturb(Scenario scenario);
-// The same with reloads and power cuts only.
-[[nodiscard]] Scenario interrupt(Scenario scenario);
 
 }  // namespace oracle

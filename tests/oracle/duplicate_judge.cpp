@@ -29,6 +29,11 @@ class DuplicateJudge {
             if (life.to < std::min(met, copy.at)) return Cause::ended_in_discovery;
         }
         if (may_be_repeat(copy)) return Cause::newest_again;
+        // Lost packets look like a short outage, which a writer that ends soon cannot repair.
+        const Time end = model_.record_of_writer(operation).life.to;
+        if (model_.scenario.network == Network::lossy &&
+            end < std::min(model_.written(operation) + 5s, copy.at))
+            return Cause::outage;
         const Time since = std::max(model_.written(operation), record_.started);
         return has_outage({since - longest_window, copy.at}) ? Cause::outage
                                                              : why_forgotten({since, copy.at});
@@ -112,6 +117,15 @@ class DuplicateJudge {
     const ReaderRecord& record_;
 };
 
+bool is_resend_to_sibling(const Model& model, std::size_t reader, const Sample& copy) {
+    return std::ranges::any_of(
+        model.siblings_of(reader, copy.operation, copy.at), [&](std::size_t sibling) {
+            return model.scenario.readers[sibling].durability != Durability::volatile_kind &&
+                   model.has_live_writer(sibling) &&
+                   DuplicateJudge(model, sibling).why_both_sent(copy) != Cause::none;
+        });
+}
+
 }  // namespace
 
 void judge_duplicates(const Model& model, std::size_t reader, Findings& findings) {
@@ -130,6 +144,8 @@ void judge_duplicates(const Model& model, std::size_t reader, Findings& findings
             } else if (copies[at].sender == Sender::daemon) {
                 cause = causes.why_both_sent(copies[at]);
             }
+            if (cause == Cause::none && is_resend_to_sibling(model, reader, copies[at]))
+                cause = Cause::shared_position;
             findings.push_back({Flaw::duplicate, cause, reader, id.first});
         }
     }

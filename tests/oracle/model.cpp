@@ -137,6 +137,14 @@ Answer Model::is_of_owner(std::size_t operation) const {
 
 bool Model::may_be_lost_waiting(std::size_t operation) const {
     const std::vector<Period>& outages = outcome.daemon_down;
+    // Each start first waits for the backlogs of all writers.
+    const auto is_short_run = [&](const Period& before, const Period& after) {
+        return after.from < before.to + 1s &&
+               Period{before.to, after.from}.overlaps({received(operation), received(operation)});
+    };
+    if (scenario.topic.is_exclusive && !outcome.operations[operation].is_held &&
+        std::ranges::adjacent_find(outages, is_short_run) != outages.end())
+        return true;
     const auto second = std::ranges::upper_bound(outages, written(operation), {}, &Period::from);
     if (!scenario.topic.is_exclusive || second == outages.begin() || second == outages.end())
         return false;
@@ -217,6 +225,32 @@ bool Model::may_seem_confined(std::size_t operation) const {
     return false;
 }
 
+bool Model::has_live_writer(std::size_t reader) const {
+    for (std::size_t operation = 0; operation < scenario.operations.size(); ++operation) {
+        if (matches(writer_of(operation), scenario.readers[reader]) &&
+            may_seem_alive(operation, outcome.readers[reader].started))
+            return true;
+    }
+    return false;
+}
+
+std::vector<std::size_t> Model::siblings_of(std::size_t reader,
+                                            std::size_t operation,
+                                            Time time) const {
+    const auto process_of = [this](std::size_t one) {
+        return scenario.readers[one].process.value_or(one);
+    };
+    std::vector<std::size_t> siblings;
+    for (std::size_t other = 0; other < scenario.readers.size(); ++other) {
+        if (other != reader && process_of(other) == process_of(reader) &&
+            scenario.readers[other].vendor == Vendor::cyclone &&
+            outcome.readers[other].started <= time &&
+            matches(writer_of(operation), scenario.readers[other]))
+            siblings.push_back(other);
+    }
+    return siblings;
+}
+
 std::set<std::size_t> Model::holders_of(std::size_t operation) const {
     std::set<std::size_t> holders{scenario.operations[operation].writer};
     for (std::size_t writer = 0; writer < scenario.writers.size(); ++writer) {
@@ -227,7 +261,9 @@ std::set<std::size_t> Model::holders_of(std::size_t operation) const {
 }
 
 bool Model::have_crossed(std::size_t older, std::size_t newer) const {
-    return received(older) >= std::min(received(newer), outcome.operations[newer].first_seen) &&
+    // Each of two daemons has an order of its own.
+    return (has_two_daemons() ||
+            received(older) >= std::min(received(newer), outcome.operations[newer].first_seen)) &&
            can_cross(*this, older, newer);
 }
 

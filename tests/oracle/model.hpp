@@ -92,6 +92,13 @@ class Model {
     // Whether the daemon received another writer's older operation of the instance later, as a
     // reader beside it has, and no DESTINATION_ORDER corrects that.
     [[nodiscard]] bool is_followed_by_older(std::size_t operation) const;
+    // Whether a writer that matches the reader may seem alive at the reader's start, or later.
+    [[nodiscard]] bool has_live_writer(std::size_t reader) const;
+    // The other readers of the reader's Cyclone DDS process that match the operation's writer and
+    // exist at that time. Such readers share a position, so a resend reaches all of them or none.
+    [[nodiscard]] std::vector<std::size_t> siblings_of(std::size_t reader,
+                                                       std::size_t operation,
+                                                       Time time) const;
     // The operation's writer, and the later ones that start with its database.
     [[nodiscard]] std::set<std::size_t> holders_of(std::size_t operation) const;
     // Whether the daemon ran and could exchange every packet with the endpoint, in that period and

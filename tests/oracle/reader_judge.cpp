@@ -49,10 +49,11 @@ class ReaderJudge {
 
   private:
     struct State {
-        std::optional<Sample> last;    // that the reader accepted
-        std::optional<Sample> newest;  // that arrived
-        std::optional<Sample> direct;  // the last that it accepted from a writer itself
-        std::set<std::size_t> owners;  // the writers that have the instance registered here
+        std::optional<Sample> last;       // that the reader accepted
+        std::optional<Sample> newest;     // that arrived
+        std::optional<Sample> direct;     // the last that it accepted from a writer itself
+        std::set<std::size_t> owners;     // the writers that have the instance registered here
+        std::set<std::size_t> outranked;  // the operations from the daemon that lost to an owner
     };
 
     void add(Flaw flaw, Cause cause, std::size_t operation) {
@@ -120,7 +121,7 @@ class ReaderJudge {
         const Writer& writer = model_.writer_of(operation);
         if (!matches(writer, reader_)) return true;
         if (sample.sender != Sender::daemon) return false;
-        const bool has_expired = model_.is_value(operation) &&
+        const bool has_expired = model_.is_value(operation) && !sample.is_autodispose &&
                                  sample.at > model_.written(operation) + writer.lifespan + 1s &&
                                  model_.is_in_view(reader_, {model_.written(operation), sample.at});
         return reader_.durability == Durability::volatile_kind || !is_readable(operation) ||
@@ -169,10 +170,16 @@ class ReaderJudge {
             return model_.scenario.writers[owner].strength > strength &&
                    sample.at < record.life.to + (record.has_crashed ? owner_lease : Time{});
         });
-        const Operation& operation = model_.scenario.operations[sample.operation];
-        if (is_direct) state.owners.insert(operation.writer);
-        if (is_direct && operation.change == Change::unregister)
-            state.owners.erase(operation.writer);
+        if (!passes && !is_direct) state.outranked.insert(sample.operation);
+        if (!is_direct) return passes;
+        // A writer that has started with a database sends the samples of its earlier runs.
+        std::size_t sender = 0;
+        for (const std::size_t holder : model_.holders_of(sample.operation)) {
+            if (model_.outcome.writers[holder].life.from <= sample.at) sender = holder;
+        }
+        state.owners.insert(sender);
+        if (model_.scenario.operations[sample.operation].change == Change::unregister)
+            state.owners.erase(sender);
         return passes;
     }
 
@@ -187,13 +194,15 @@ class ReaderJudge {
             return Cause::foreign_dispose;
         // A history is sent in the order of arrival, whatever the timestamps say.
         if (takes_history() ? model_.have_crossed(older.operation, newer.operation)
-                            : model_.may_seem_newer(older.operation, newer.operation))
+                            : model_.may_seem_newer(older.operation, newer.operation) ||
+                                  model_.may_seem_replaced(newer.operation))
             return Cause::received_in_that_order;
         // In a history, an autodispose stands where the daemon saw the deletion of its writer.
         if (topic_.depth != 1 && older.is_autodispose &&
-            model_.record_of_writer(older.operation).life.to >= known)
+            model_.record_of_writer(older.operation).life.to + delivery_time >= known)
             return Cause::received_in_that_order;
         if (is_stand_in(older.operation)) return Cause::stand_in;
+        if (may_be_for_sibling(older, newer)) return Cause::shared_position;
         if (takes_history())
             return model_.may_seem_alive(newer.operation, record_.started) ||
                            model_.may_seem_alive(older.operation, record_.started)
@@ -202,6 +211,18 @@ class ReaderJudge {
         const bool may_be_in_flight =
             older.at < known + delivery_time || !model_.is_in_view(reader_, {known, older.at});
         return newer.sender != Sender::daemon && may_be_in_flight ? Cause::in_flight : Cause::none;
+    }
+
+    // A sibling that has met either writer can need the older sample after this reader has the
+    // newer.
+    [[nodiscard]] bool may_be_for_sibling(const Sample& older, const Sample& newer) const {
+        return std::ranges::any_of(
+            model_.siblings_of(index_, older.operation, older.at), [&](std::size_t sibling) {
+                const Time started = model_.outcome.readers[sibling].started;
+                return model_.scenario.readers[sibling].durability != Durability::volatile_kind &&
+                       (model_.may_seem_alive(older.operation, started) ||
+                        model_.may_seem_alive(newer.operation, started));
+            });
     }
 
     // The writer was to send the sample, but left the instance or ended before it need have.
@@ -244,6 +265,22 @@ class ReaderJudge {
                });
     }
 
+    // The daemon went down between a history and its repeat, and a sample of that downtime is lost.
+    // Its key is unknown, so the repeat could do the same harm as its absence.
+    [[nodiscard]] bool is_repeat_interrupted(const Sample& older, std::size_t newer) const {
+        const auto loses_sample = [&](const Period& down) {
+            if (std::chrono::abs(down.from - older.at) > 2 * delivery_time) return false;
+            for (std::size_t lost = newer + 1; lost < model_.scenario.operations.size(); ++lost) {
+                if (model_.written(lost) < down.to + 1s && model_.received(lost) == never &&
+                    matches(model_.writer_of(lost), reader_))
+                    return true;
+            }
+            return false;
+        };
+        return topic_.keys > 0 && takes_history() &&
+               std::ranges::any_of(model_.outcome.daemon_down, loses_sample);
+    }
+
     void judge_harm(const State& state) {
         if (!state.direct || rank(*state.last) >= rank(*state.direct)) return;
         const std::size_t newer = state.direct->operation;
@@ -252,13 +289,23 @@ class ReaderJudge {
         // The order of a log's values is judged by its inversions.
         if (!is_due(newer) || (is_disposed == model_.disposes(newer) && (is_disposed || is_log())))
             return;
+        // The writers' own last sample is outdated, and the log ends in the state of a newer one.
+        if (is_log() && state.newest->operation > newer && !state.newest->is_autodispose &&
+            is_disposed == model_.disposes(state.newest->operation))
+            return;
         // Without the daemon, the end of the newer value's writer has disposed the instance too.
         if (is_disposed && is_log() && model_.may_dispose_at_end(index_, newer, state.last->at))
             return;
+        add(Flaw::harm, why_overwritten(*state.last, newer), newer);
+    }
+
+    [[nodiscard]] Cause why_overwritten(const Sample& older, std::size_t newer) const {
         Cause cause = Cause::none;
         if (model_.received(newer) == never) {
             const Time noticed = notice_deadline(model_, newer);
-            if (state.last->at < noticed && may_be_delayed(*state.last)) cause = Cause::in_flight;
+            if (older.at < noticed && may_be_delayed(older)) cause = Cause::in_flight;
+            if (older.at < model_.written(newer) + 2 * model_.scenario.link_delay)
+                cause = Cause::in_flight;
             if (is_unregistered_later(newer)) cause = Cause::unregistered_unseen;
             if (announces_log()) cause = Cause::log_behind_live;
             if (noticed == never && (is_new_to_daemon(newer) || topic_.depth == keep_all))
@@ -267,8 +314,10 @@ class ReaderJudge {
             cause = Cause::received_in_that_order;
         } else if (may_seem_out_of_reach(newer)) {
             cause = Cause::seemed_confined;
+        } else if (is_repeat_interrupted(older, newer)) {
+            cause = Cause::missed_newer;
         }
-        add(Flaw::harm, cause, newer);
+        return cause;
     }
 
     void judge_end(const Instance& instance, const History& history) {
@@ -351,6 +400,8 @@ class ReaderJudge {
             if (has_rest || !is_due(newer) || !is_owed(rest)) return Cause::never_received;
         }
         if (may_have_live_owner(model_.instance_of(newer), last)) return Cause::live_owner;
+        if (states_.at(model_.instance_of(newer)).outranked.contains(newer))
+            return Cause::live_owner;
         if (last && last->operation < newer && model_.received(last->operation) == never)
             return Cause::never_received;
         // A real reader can take another vendor's live dispose for that of another instance.
@@ -472,6 +523,16 @@ class ReaderJudge {
         }
     }
 
+    // A live writer sends the reader a newer value, which a value that expires has replaced in the
+    // store. The daemon could not repeat it after the older one.
+    [[nodiscard]] bool may_be_evicted_by_expired(const History& history, std::size_t older) const {
+        const auto live = std::ranges::find_if(history, [&](std::size_t one) {
+            return one > older && !model_.expires(one) &&
+                   model_.may_seem_alive(one, record_.started);
+        });
+        return live != history.end() && model_.expires(history.back());
+    }
+
     void judge_depth(const History& history) {
         if (!shows_all()) return;
         int left = reader_.depth == keep_all ? topic_.depth : std::min(topic_.depth, reader_.depth);
@@ -479,7 +540,9 @@ class ReaderJudge {
             if (!model_.is_value(*at)) continue;
             --left;
             if (at == history.rbegin() || !is_listed(*at) || has(*at)) continue;
-            const Cause cause = why_lacking(*at);
+            Cause cause = why_lacking(*at);
+            if (cause == Cause::none && may_be_evicted_by_expired(history, *at))
+                cause = Cause::missed_newer;
             // The store evicts in the order of reception.
             const bool is_reordered = model_.is_overtaken(*at) || model_.is_followed_by_older(*at);
             add(Flaw::miss,

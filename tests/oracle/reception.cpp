@@ -59,7 +59,7 @@ bool share_clock(const Model& model, std::size_t older, std::size_t newer) {
 
 // Whether the newer operation waits for a start of the daemon, which then reaches both writers.
 bool arrive_together(const Model& model, std::size_t older, std::size_t newer) {
-    if (model.scenario.network == Network::lossy) return false;
+    if (model.scenario.network == Network::lossy || model.has_two_daemons()) return false;
     const std::vector<Period>& downtimes = model.outcome.daemon_down;
     return std::ranges::any_of(downtimes, [&](const Period& down) {
         const Period start{down.to, down.to + 1s};

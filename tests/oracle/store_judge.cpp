@@ -17,6 +17,21 @@ void judge_reception(const Model& model, Findings& findings) {
     }
 }
 
+// An older dispose can arrive after the operation, and takes the instance along when it expires.
+bool expires_with_older(const Model& model, const History& history, std::size_t operation) {
+    return std::ranges::any_of(history, [&](std::size_t older) {
+        return model.disposes(older) && model.expires(older) &&
+               model.have_crossed(older, operation);
+    });
+}
+
+Cause why_not_stored(const Model& model, const History& history, std::size_t operation) {
+    const bool is_log = model.scenario.topic.depth == keep_all;
+    const bool is_replaced =
+        is_log ? expires_with_older(model, history, operation) : model.may_seem_replaced(operation);
+    return is_replaced ? Cause::received_in_that_order : Cause::none;
+}
+
 // The store needs the whole of a log, and otherwise the newest operation.
 void judge_instance(const Model& model,
                     const History& history,
@@ -26,22 +41,19 @@ void judge_instance(const Model& model,
     for (auto at = history.rbegin(); at != history.rend(); ++at) {
         const std::size_t operation = *at;
         if (!is_log && stored.contains(operation)) return;
+        // One of two daemons may have had a value that has expired since.
+        if (!is_log && model.has_two_daemons() && model.expires(operation)) return;
         if (model.received(operation) == never) continue;
         const bool may_lose = model.is_of_owner(operation) != Answer::yes ||
                               (model.scenario.topic.is_by_source && model.is_overtaken(operation));
         const bool is_due = model.is_kept(operation) && !model.expires(operation) && !may_lose &&
                             (model.is_value(operation) || at == history.rbegin());
         if (is_due && !stored.contains(operation)) {
-            const bool is_replaced =
-                !is_log && std::any_of(history.begin(), at.base(), [&](std::size_t older) {
-                    return (stored.contains(older) || model.expires(older)) &&
-                           model.may_seem_newer(older, operation);
-                });
-            const Cause cause = is_replaced ? Cause::received_in_that_order : Cause::none;
             // A dispose needs no storing where no value is left.
             if (model.is_value(operation) ||
                 std::ranges::any_of(history, [&](auto one) { return stored.contains(one); }))
-                findings.push_back({Flaw::not_stored, cause, {}, operation});
+                findings.push_back(
+                    {Flaw::not_stored, why_not_stored(model, history, operation), {}, operation});
         }
         if (!is_log) return;
     }

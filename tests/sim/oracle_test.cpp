@@ -171,14 +171,8 @@ TEST_CASE("oracle: every reader and the store end as the model says",
     CHECK(oracle::above_ceilings(play_seeds(1'000, std::identity{})) == "");
 }
 
-TEST_CASE("oracle: the model holds with reloads and power cuts",
-          "[oracle][interrupted][generator]") {
-    play_seeds(35, oracle::interrupt);
-}
-
-// In no tier, because the daemon fails some of these scenarios; see tests/README.md.
 TEST_CASE("oracle: the model holds with reloads, power cuts, two daemons and shared processes",
-          "[.][disturbed]") {
+          "[oracle][disturbed][generator]") {
     play_seeds(500, oracle::disturb);
 }
 

@@ -23,7 +23,7 @@ function(add_generator_entries name spec tags)
         # The ceilings of 100 scenarios are too wide to notice much.
         add_entry("${name} (1,000 seeds)" "${spec}" sim 100)
         set(all_seeds DURABILITYD_SIM_RUNS=10000)
-    elseif("days" IN_LIST tags OR "two_robots" IN_LIST tags OR "interrupted" IN_LIST tags)
+    elseif("days" IN_LIST tags OR "two_robots" IN_LIST tags)
         set(all_seeds DURABILITYD_SIM_RUNS=2000)
     endif()
     if("scenarios" IN_LIST tags OR "days" IN_LIST tags)

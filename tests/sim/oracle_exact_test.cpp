@@ -1,0 +1,80 @@
+// Written-out scenarios in which the judge would excuse a worse result than the daemon achieves.
+#include "oracle/scenario_text.hpp"
+#include "sim/oracle_player.hpp"
+
+#include <catch2/catch.hpp>
+
+#include <string>
+
+namespace oracle_exact_test {
+
+// The operations that the daemon sends the first reader, with an x for each autodispose.
+std::string replayed(const std::string& scenario) {
+    const durability::test::Enclaves enclaves;
+    const oracle::Outcome outcome = play_scenario(oracle::parse_scenario(scenario), enclaves);
+    std::string text;
+    for (const oracle::Sample& sample : outcome.readers.front().samples) {
+        if (sample.sender != oracle::Sender::daemon) continue;
+        if (!text.empty()) text += ' ';
+        text += std::to_string(sample.operation) + (sample.is_autodispose ? "x" : "");
+    }
+    return text;
+}
+
+TEST_CASE("a reader gets the autodisposes of the instances that it has from the daemon") {
+    CHECK(replayed(R"(
+        topic keys=2
+        0 w0 starts transient autodispose
+        1 w0 writes 1 2
+        5 r0 starts fast_dds
+        12 w0 exits)") == "0 1 0x 1x");
+}
+
+TEST_CASE("a resend does not revive what a reader had from the history of a crashed writer") {
+    CHECK(replayed(R"(
+        topic keys=1 keep_all rule
+        0 w0 starts autodispose
+        1 w0 writes 1 1
+        5 r0 starts keep_all
+        5.011 w0 crashes)") == "0 1 1x");
+}
+
+TEST_CASE("an autodisposing writer behind the reader's link is not taken for ended") {
+    CHECK(replayed(R"(
+        topic keys=1 keep_all rule
+        world two_hosts
+        0 r0 starts remote keep_all
+        0.5 w0 starts remote autodispose
+        2 w0 writes 1 1
+        2.209 link drops
+        33.339 link returns)") == "0");
+}
+
+TEST_CASE("a reader that is found long after its creation waits for the writers of its host") {
+    CHECK(replayed(R"(
+        topic depth=1
+        world two_hosts
+        0 w0 starts transient
+        1 w0 writes 0
+        2 w0 exits
+        3 link drops
+        5 r0 starts remote
+        6.092 w1 starts transient remote
+        10 w1 writes 0
+        24.731 link returns)")
+              .empty());
+}
+
+TEST_CASE("a reader that had seemed confined gets the value of another host") {
+    CHECK(replayed(R"(
+        topic depth=1 rule
+        world two_hosts
+        0 w0 starts remote
+        1 w0 writes 0
+        2 w0 exits
+        3 daemon stops
+        5 r0 starts fast_dds
+        9.198 daemon starts)") == "0");
+}
+
+}  // namespace oracle_exact_test
