@@ -8,12 +8,12 @@
 
 namespace oracle_exact_test {
 
-// The operations that the daemon sends the first reader, with an x for each autodispose.
+// The operations that the daemon sends the last reader, with an x for each autodispose.
 std::string replayed(const std::string& scenario) {
     const durability::test::Enclaves enclaves;
     const oracle::Outcome outcome = play_scenario(oracle::parse_scenario(scenario), enclaves);
     std::string text;
-    for (const oracle::Sample& sample : outcome.readers.front().samples) {
+    for (const oracle::Sample& sample : outcome.readers.back().samples) {
         if (sample.sender != oracle::Sender::daemon) continue;
         if (!text.empty()) text += ' ';
         text += std::to_string(sample.operation) + (sample.is_autodispose ? "x" : "");
@@ -75,6 +75,17 @@ TEST_CASE("a reader that had seemed confined gets the value of another host") {
         3 daemon stops
         5 r0 starts fast_dds
         9.198 daemon starts)") == "0");
+}
+
+TEST_CASE("beside a VOLATILE sibling, a history itself ends with the newest value") {
+    CHECK(replayed(R"(
+        topic keys=3 keep_all
+        0 w0 starts fast_dds transient
+        0.003 w0 writes 1
+        0.412 r0 starts volatile
+        0.812 w0 disposes 1
+        4.681 w0 writes 1
+        55.447 r1 starts keep_all process=r0)") == "0 1 2");
 }
 
 }  // namespace oracle_exact_test
