@@ -241,6 +241,15 @@ void LossTable::on_group_removed(const GroupKey& key) {
     if (groups_.size() > most_orphaned_losses) clear(key);
 }
 
+const Loss* LossTable::find(const GroupKey& key, const SampleId& last) const {
+    const auto found = groups_.find(key);
+    if (found == groups_.end()) return nullptr;
+    for (const Loss& loss : found->second.record.losses) {
+        if (loss.writer == last.writer && loss.last == last.number) return &loss;
+    }
+    return nullptr;
+}
+
 const Loss* LossTable::find(const GroupKey& key) const {
     const auto found = groups_.find(key);
     return found == groups_.end() ? nullptr : &found->second.record.losses.back();

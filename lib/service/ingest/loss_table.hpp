@@ -52,6 +52,8 @@ class LossTable {
     // The empty group is removed. Its loss is still reported, unless there are too many.
     void on_group_removed(const GroupKey& key);
 
+    // The recorded loss of that sample, which a writer skips again for each run of the daemon.
+    [[nodiscard]] const Loss* find(const GroupKey& key, const SampleId& last) const;
     // The latest loss. Null: the group lacks nothing.
     [[nodiscard]] const Loss* find(const GroupKey& key) const;
     [[nodiscard]] std::vector<std::pair<const GroupKey&, const Loss&>> all() const;

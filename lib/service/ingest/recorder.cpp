@@ -36,6 +36,16 @@ void count_oversized(ServedGroup& group, const Guid& source, SequenceRange numbe
     count.last = numbers.last;
 }
 
+// Whether the sample may be from before the creation of the live writer that has its source GUID.
+bool precedes_live_writer(const ServedGroup& group, const SampleMeta& sample) {
+    return std::ranges::any_of(group.writers, [&](const auto& entry) {
+        const Timestamp created = entry.second.data.created;
+        return entry.second.source == sample.id.writer &&
+               !(created.valid() && sample.source_timestamp.valid() &&
+                 created <= sample.source_timestamp);
+    });
+}
+
 // When a sample that arrives now was written at the earliest. Another host's clock may be wrong.
 MonoTime earliest_time(const SourceWriter& source, Timestamp written, Now now) {
     if (!written.valid()) return now.mono - Timing::periodic_repair;
@@ -120,6 +130,9 @@ void Recorder::skip(ServedGroup& group,
         if (range.lost && !is_replaced && !group.policy.is_cover())
             report_lost(group, range.writer, numbers, now);
     }
+    Now noticed = now;
+    if (const Loss* const known = losses_.find(group.meta.key, {source.source, range.number}))
+        noticed.wall = std::min(now.wall, known->written_before);
     // Any other writer skips only what its later samples have replaced.
     if (discovery::forgets_acknowledged(source.data.vendor, source.data.qos.durability))
         losses_.on_abandoned(group, source.source, range.first);
@@ -131,7 +144,7 @@ void Recorder::skip(ServedGroup& group,
         (loss && loss->cause == Loss::Cause::before_match) || last == range.number;
     if (is_unreplaced && !range.too_large && !group.is_outranked(source) &&
         !group.policy.is_cover())
-        group.missed.add({{source.source, range.number}, now, source.location});
+        group.missed.add({{source.source, range.number}, noticed, source.location});
     if (range.too_large || (loss && loss->cause == Loss::Cause::short_history &&
                             group.meta.contract.history == ContractHistory::keep_all))
         unstored_.insert(range.writer);
@@ -146,8 +159,8 @@ void Recorder::take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now n
         judge_sample(sample, sample.writer, group.meta.key, participant_.prefix());
     const Guid& source = verdict.meta.id.writer;
     // The sender may not know of the restart yet, and its old sample would take a new one's number.
-    const bool has_restarted =
-        group.has_writer_of(source) && publishers_.sources().of(source).restarted_after != 0;
+    const bool has_restarted = publishers_.sources().of(source).restarted_after != 0 &&
+                               precedes_live_writer(group, verdict.meta);
     if (verdict.kind != SampleVerdict::Kind::store || source == sample.writer || has_restarted ||
         !copies_.admits(group.meta.key.topic, source))
         return batch_.mark(group.handle, sample.writer, sample.number);

@@ -62,7 +62,8 @@ std::vector<OrderedValue> missed_values(const ReaderScope& scope) {
 
 std::vector<Guid> evictable_sources(const ReaderScope& scope) {
     std::vector<Guid> sources;
-    if (!newest_value_wins(scope.group) || scope.reader.rule.is_per_writer) return sources;
+    const OrderingRule& rule = scope.reader.rule;
+    if (rule.kind == OrderingRule::Kind::log || rule.is_per_writer) return sources;
     for (const auto& [writer, pair] : scope.reader.settling.pairs()) {
         if (pair.traits.serves_history && !pair.held().empty() && !pair.has_ended() &&
             !scope.group.writers.contains(writer))

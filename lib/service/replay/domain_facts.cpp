@@ -91,6 +91,18 @@ bool has_endpoint(const ServedGroup& group, const Guid& source, bool has_lease) 
     return group.has_writer_of(source) || (group.policy.is_cover() && has_lease);
 }
 
+// Whether a live writer of the topic has shown that the clock of that remote host is synchronized.
+bool has_synchronized_writer(const std::vector<ServedGroup*>& groups,
+                             const SourceTable& sources,
+                             const Location& host) {
+    return !host.host.empty() && std::ranges::any_of(groups, [&](const ServedGroup* group) {
+        return std::ranges::any_of(group->writers, [&](const auto& entry) {
+            return discovery::have_same_host(entry.second.location, host) &&
+                   sources.of(entry.second.source).clock() == WriterClock::synchronized;
+        });
+    });
+}
+
 // The part of a writer's state that follows from its stored record.
 WriterState recorded_state(const ServedGroup& group,
                            const Publisher& publisher,
@@ -426,6 +438,10 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
     const PublisherLife& life = from_.publishers.life_of(source);
     const Publisher& publisher = life.publisher;
     WriterState result = recorded_state(group, publisher, reader);
+    if (result.clock == WriterClock::not_ahead && publisher.is_live() &&
+        has_synchronized_writer(
+            context_.groups.of_topic(group.meta.key.topic), from_.publishers, publisher.location))
+        result.clock = WriterClock::synchronized;
 
     // Is the writer live?
     const auto* owner = from_.writers.participants().find(source.prefix);
