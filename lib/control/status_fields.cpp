@@ -238,6 +238,18 @@ static void fields(const Visitor& v, DiscoveryServerStatus& server) {
     v.field("participants", server.participants);
 }
 
+static void fields(const Visitor& v, SyncState& state) {
+    if (const auto text = v.text(name(state))) state = sync_state_named(*text);
+}
+
+static void fields(const Visitor& v, OtherDaemonStatus& other) {
+    v.name("host", other.host);
+    v.field("participant", other.participant);
+    v.field("priority", other.priority);
+    v.field("state", other.state);
+    v.field("silence_ns", other.silence);
+}
+
 // Without the domain's tables, which are members of the reply itself.
 static void fields(const Visitor& v, DomainStatus& domain) {
     v.field("domain", domain.domain);
@@ -273,6 +285,7 @@ static void fields(const Visitor& v, DomainStatus& domain) {
     v.optional_name("clock", domain.clock);
     v.optional_name("host", domain.host);
     v.field("discovery_servers", domain.discovery_servers);
+    v.field_if(!domain.other_daemons.empty(), "other_daemons", domain.other_daemons);
 }
 
 void fields(const Visitor& v, ServiceStatus& status, Command command) {

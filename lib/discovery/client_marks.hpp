@@ -24,4 +24,15 @@ namespace durability::discovery {
     return has_mark(reader, "durabilityd=orders;");
 }
 
+// The number of the endpoint's latest question to the daemon. 0: it will ask later.
+[[nodiscard]] std::optional<std::uint64_t> question_of(const EndpointData& endpoint);
+
+// These readers have acknowledged all that the writer wrote in that period, by its own clock.
+struct DeliveryReport {
+    WallTime from{};
+    WallTime until{};
+    std::vector<Guid> readers{};
+};
+[[nodiscard]] DeliveryReport delivery_report_of(const EndpointData& writer);
+
 }  // namespace durability::discovery

@@ -79,7 +79,8 @@ Sedp::Sedp(GuidPrefix own, SedpOptions options)
     : own_(own),
       options_(std::move(options)),
       endpoints_(writer_options(options_), reader_options(options_)),
-      table_(options_.max_writers, options_.max_readers) {
+      table_(options_.max_writers, options_.max_readers),
+      direct_(own, writer_options(options_)) {
     const auto add_announcements = [this](EntityId writer, EntityId reader, std::uint32_t bit) {
         announcements_.push_back({endpoints_.add_topic(writer, reader, bit), {}});
     };
@@ -110,6 +111,7 @@ void Sedp::add_participant(const ParticipantFound& found, MonoTime now, rtps::Ou
     remote.vendor = found.data.vendor;
     remote.added = now;
     remote.destination = found.metatraffic;
+    remote.process = process_of(found.data);
     remotes_.insert_or_assign(found.data.guid.prefix, remote);
     admit_anew(found.data.guid.prefix);
     endpoints_.add_participant(found, now, outbox);
@@ -123,7 +125,9 @@ void Sedp::change_participant(const ParticipantData& data, MonoTime now, rtps::O
 }
 
 void Sedp::remove_participant(GuidPrefix prefix, LossReason reason) {
-    if (remotes_.erase(prefix) == 0) return;
+    const auto remote = remotes_.extract(prefix);
+    if (remote.empty()) return;
+    direct_.remove_participant(remote.mapped().process, prefix);
     endpoints_.remove_participant(prefix);
     for (auto& [id, local] : locals_) {
         if (local.recipients) local.recipients->erase(prefix);
@@ -152,6 +156,32 @@ void Sedp::ask_for_writers(GuidPrefix prefix, MonoTime now, rtps::Outbox& outbox
         if (announces_writers(announcer)) one.topic.reader.probe({prefix, announcer}, now, outbox);
     }
     ask(prefix, outbox);
+}
+
+std::optional<DirectMessages::Receiver> Sedp::receiver_of(const GuidPrefix& prefix) const {
+    std::optional<DirectMessages::Receiver> receiver;
+    const std::uint32_t has = endpoints_.endpoints_of(prefix);
+    for (const Announcements& one : announcements_) {
+        const BuiltinTopic& topic = one.topic;
+        if (announces_writers(topic.writer.id()) || (has & topic.writer_bit << 1U) == 0) continue;
+        const Remote& remote = remotes_.at(prefix);
+        receiver = {
+            remote.process, {prefix, topic.reader.id()}, topic.writer.id(), remote.destination};
+    }
+    return receiver;
+}
+
+void Sedp::send_message(const GuidPrefix& to, Buffer text, MonoTime now, rtps::Outbox& outbox) {
+    invariant(announcements_[topic_of(entity::subscriptions_reader)].live.empty(),
+              "a participant with direct messages announces no readers");
+    if (const auto receiver = receiver_of(to))
+        direct_.send(*receiver, std::move(text), now, outbox);
+}
+
+const Buffer* Sedp::message_from(const GuidPrefix& prefix) const {
+    const auto remote = remotes_.find(prefix);
+    return remote == remotes_.end() || remote->second.message.empty() ? nullptr
+                                                                      : &remote->second.message;
 }
 
 void Sedp::add_relayed(EndpointData data) {
@@ -320,6 +350,24 @@ bool Sedp::lacks_writers_of(const GuidPrefix& prefix) const {
     });
 }
 
+SequenceNumber Sedp::last_publication() const {
+    SequenceNumber last{};
+    for (const Announcements& one : announcements_) {
+        if (announces_writers(one.topic.writer.id()))
+            last = std::max(last, one.topic.writer.last());
+    }
+    return last;
+}
+
+bool Sedp::has_writers_of(const GuidPrefix& prefix, SequenceNumber last) const {
+    return !lacks_writers_of(prefix) &&
+           std::ranges::any_of(announcements_, [&](const Announcements& one) {
+               const EntityId announcer = one.topic.writer.id();
+               const auto status = one.topic.reader.status({prefix, announcer});
+               return announces_writers(announcer) && status && status->received >= last;
+           });
+}
+
 const EndpointData* Sedp::find_writer(const Guid& guid) const {
     const auto found = table_.writers().find(guid);
     return found == table_.writers().end() ? nullptr : &found->second;
@@ -334,11 +382,12 @@ void Sedp::tick(MonoTime now, rtps::Outbox& outbox) {
     assert_liveliness(now);
     endpoints_.tick_writers(now, outbox);
     endpoints_.tick_readers(now, outbox);
+    direct_.tick(now, outbox);
     take_news(now);
 }
 
 MonoTime Sedp::next_deadline() const {
-    const MonoTime deadline = endpoints_.next_deadline();
+    const MonoTime deadline = std::min(endpoints_.next_deadline(), direct_.next_deadline());
     if (liveliness_period_ == infinite_duration) return deadline;
     if (!liveliness_sent_) return MonoTime::min();
     return std::min(deadline, after(*liveliness_sent_, liveliness_period_));
@@ -364,7 +413,10 @@ void Sedp::take_news(MonoTime now) {
     for (const GuidPrefix& prefix : endpoints_.take_restarted()) {
         table_.remove_all(prefix, LossReason::participant_restarted, events_);
         Remote& remote = remotes_.at(prefix);
-        remote = {.vendor = remote.vendor, .added = now, .destination = remote.destination};
+        remote = {.vendor = remote.vendor,
+                  .added = now,
+                  .destination = remote.destination,
+                  .process = remote.process};
         announce_again_to(prefix);
     }
     take_acknowledgements();
@@ -408,7 +460,7 @@ bool Sedp::may_change(const Guid& announcer, const Guid& endpoint) const {
     return known == nullptr || !known->security_info.has(SecurityInfo::discovery_protected);
 }
 
-void Sedp::take_announcement(const rtps::ReceivedSample& sample, const Remote& remote) {
+void Sedp::take_announcement(const rtps::ReceivedSample& sample, Remote& remote) {
     auto data = decode_endpoint(sample.payload.view(), options_.string_limits, remote.vendor);
     const bool of_a_writer = announces_writers(sample.writer.entity);
     if (!data) {
@@ -417,6 +469,12 @@ void Sedp::take_announcement(const rtps::ReceivedSample& sample, const Remote& r
     }
     if (data->guid.prefix != sample.writer.prefix || data->is_writer() != of_a_writer) {
         report_malformed(sample.writer, wire::DecodeError::bad_parameter);
+        return;
+    }
+    if (data->topic == message_topic) {
+        const auto channel = receiver_of(data->guid.prefix);
+        if (channel && channel->writer == sample.writer.entity)
+            remote.message = std::move(data->qos.user_data);
         return;
     }
     // Built-in endpoints of the standard and of vendors are nobody's topics.

@@ -7,6 +7,7 @@
 
 #include "base/time.hpp"
 #include "discovery/builtin_endpoints.hpp"
+#include "discovery/direct_messages.hpp"
 #include "discovery/endpoint_data.hpp"
 #include "discovery/endpoint_table.hpp"
 #include "discovery/participant_data.hpp"
@@ -99,6 +100,11 @@ class Sedp {
     // The same, and has it say how many writers it has announced.
     void ask_for_writers(GuidPrefix prefix, MonoTime now, rtps::Outbox& outbox);
 
+    // See DirectMessages. A participant without SEDP gets nothing.
+    void send_message(const GuidPrefix& to, Buffer text, MonoTime now, rtps::Outbox& outbox);
+    // The participant's last such message. Null: there was none.
+    [[nodiscard]] const Buffer* message_from(const GuidPrefix& prefix) const;
+
     // The endpoints of a participant that announces them to a discovery server only.
     void add_relayed(EndpointData data);
     void refuse_relayed(UnusableEndpoint endpoint);
@@ -112,6 +118,13 @@ class Sedp {
             rtps::Outbox& outbox) {
         if (!endpoints_.concerns(submessage.reader, submessage.writer)) return false;
         note_heard(from, now, outbox);
+        if constexpr (std::is_same_v<Submessage, wire::AckNack> ||
+                      std::is_same_v<Submessage, wire::NackFrag>) {
+            const auto receiver = receiver_of(from.source);
+            if (receiver && receiver->writer == submessage.writer &&
+                direct_.on(submessage, *receiver, now, outbox))
+                return true;
+        }
         endpoints_.on(submessage, from, now, outbox);
         take_news(now);
         return true;
@@ -127,6 +140,11 @@ class Sedp {
     }
     // The participant has not said yet how many writers it announces, or some have not arrived.
     [[nodiscard]] bool lacks_writers_of(const GuidPrefix& prefix) const;
+
+    // The greatest number of our announcements of writers, and whether a participant's
+    // announcements have arrived up to its own such number.
+    [[nodiscard]] SequenceNumber last_publication() const;
+    [[nodiscard]] bool has_writers_of(const GuidPrefix& prefix, SequenceNumber last) const;
 
     void tick(MonoTime now, rtps::Outbox& outbox);
     // MonoTime::min(): at once; MonoTime::max(): never.
@@ -169,6 +187,8 @@ class Sedp {
         // For each of announcements_: up to here they were reported as acknowledged.
         std::array<SequenceNumber, 4> acked{};
         rtps::DestinationPtr destination{};
+        GuidPrefix process{};
+        Buffer message{};
     };
     struct Local {
         SequenceNumber number;
@@ -191,6 +211,9 @@ class Sedp {
     // Anybody can write on the plain topics, so those change nothing that the secure ones
     // announced.
     [[nodiscard]] bool may_change(const Guid& announcer, const Guid& endpoint) const;
+    // Where direct messages to and from the participant go: the secure topic, if both have it.
+    [[nodiscard]] std::optional<DirectMessages::Receiver> receiver_of(
+        const GuidPrefix& prefix) const;
     // True if the participant is a new recipient.
     static bool admit(Local& local, const GuidPrefix& peer);
     void set_audience(Local& local, Audience audience) const;
@@ -203,7 +226,7 @@ class Sedp {
     void take_news(MonoTime now);
     void take_sample(const rtps::ReceivedSample& sample);
     void take_departure(const rtps::ReceivedSample& sample, const wire::InlineQos& qos);
-    void take_announcement(const rtps::ReceivedSample& sample, const Remote& remote);
+    void take_announcement(const rtps::ReceivedSample& sample, Remote& remote);
     void refuse(const Guid& announcer, UnusableEndpoint endpoint);
     void take_acknowledgements();
     void report_acknowledged(const Announcements& announcements,
@@ -224,6 +247,7 @@ class Sedp {
     BuiltinTopic* secure_messages_{nullptr};  // null without DDS Security
 
     EndpointTable table_;
+    DirectMessages direct_;
     std::unordered_map<GuidPrefix, Remote> remotes_;
     std::map<EntityId, Local> locals_;
 

@@ -49,4 +49,32 @@ std::string describe_end(const EndpointOwner& owner) {
     return owner.ended.count() < 0 ? text : text + " " + brief_duration(owner.ended) + " ago";
 }
 
+namespace {
+
+constexpr std::array<std::pair<std::string_view, std::string_view>, 6> sync_states{{
+    {"unknown", "is in an unknown state"},
+    {"caught_up", "has caught up"},
+    {"behind", "has not caught up yet"},
+    {"ahead", "may have samples that this one has not fetched yet"},
+    {"unreachable", "does not answer"},
+    {"too_old", "is too old to say whether it has caught up"},
+}};
+
+}  // namespace
+
+std::string_view name(SyncState state) {
+    return sync_states.at(static_cast<std::size_t>(state)).first;
+}
+
+std::string_view describe(SyncState state) {
+    return sync_states.at(static_cast<std::size_t>(state)).second;
+}
+
+SyncState sync_state_named(std::string_view text) {
+    for (std::size_t i = 0; i < sync_states.size(); ++i) {
+        if (sync_states.at(i).first == text) return static_cast<SyncState>(i);
+    }
+    return SyncState::unknown;
+}
+
 }  // namespace durability

@@ -232,6 +232,29 @@ struct DiscoveryServerStatus {
     friend bool operator==(const DiscoveryServerStatus&, const DiscoveryServerStatus&) = default;
 };
 
+// How the store of another daemon compares with this one's.
+enum class SyncState : std::uint8_t {
+    unknown,
+    caught_up,  // each has all that its rules keep of the other's samples
+    behind,     // the other daemon is still fetching
+    ahead,      // only this one is
+    unreachable,
+    too_old  // its release cannot tell
+};
+[[nodiscard]] std::string_view name(SyncState state);
+[[nodiscard]] SyncState sync_state_named(std::string_view text);
+// What follows "the daemon on HOST".
+[[nodiscard]] std::string_view describe(SyncState state);
+
+struct OtherDaemonStatus {
+    std::string host;
+    std::string participant;  // the prefix of its replay participant
+    std::uint64_t priority{0};
+    SyncState state{SyncState::unknown};
+    Duration silence{};  // since its last announcement
+    friend bool operator==(const OtherDaemonStatus&, const OtherDaemonStatus&) = default;
+};
+
 struct DomainStatus {
     std::uint32_t domain{0};
     GuidPrefix ingest_prefix;
@@ -260,6 +283,7 @@ struct DomainStatus {
     std::vector<ReaderStatus> readers;
     std::vector<LimitStatus> limits;
     std::vector<DiscoveryServerStatus> discovery_servers;
+    std::vector<OtherDaemonStatus> other_daemons;
     std::vector<MapVersion> map_versions{};
     std::string host{};  // the name of the daemon's machine; empty: not reported
     // A sentence for each ROS 2 topic that a rule misses, because its name lacks the slash.

@@ -202,6 +202,11 @@ class Participant {
                           bool gets_alternative = false);
     void say(rtps::Change change) { own_writer_->add(std::move(change)); }
 
+    // See discovery::DirectMessages.
+    void send_message(const GuidPrefix& to, Buffer text, MonoTime now) {
+        sedp_.send_message(to, std::move(text), now, outbox_);
+    }
+
     // --- types
 
     // Asks the participant for type descriptions; each id comes back in TypesReceived or

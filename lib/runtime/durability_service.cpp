@@ -106,7 +106,11 @@ Status DurabilityService::Impl::start() {
 
 runtime::RuntimeHooks DurabilityService::Impl::hooks() {
     runtime::RuntimeHooks hooks;
-    hooks.on_event = options_.on_event;
+    hooks.on_event = [this](const Event& event) {
+        if (options_.events_to_stderr)
+            std::ignore = std::fputs((to_line(event) + '\n').c_str(), stderr);
+        if (options_.on_event) options_.on_event(event);
+    };
     hooks.on_failure = [this](const Error& error) {
         {
             const std::lock_guard lock(mutex_);
@@ -285,6 +289,10 @@ DurabilityService::~DurabilityService() = default;
 
 Result<DurabilityService> DurabilityService::start() {
     return start(ServiceOptions{});
+}
+
+Result<DurabilityService> DurabilityService::start_with_config(Config config) {
+    return start(std::move(config));
 }
 
 Result<DurabilityService> DurabilityService::start(Config config) {

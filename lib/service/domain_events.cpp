@@ -1,9 +1,11 @@
 // The part of DomainService that routes datagrams, participant events, store completions and time.
+#include "service/clients/client_questions.hpp"
 #include "service/domain_service.hpp"
 #include "service/ingest/ingest.hpp"
 #include "service/peers/deaf_peers.hpp"
 #include "service/peers/unusable_input.hpp"
 #include "service/replay/replay.hpp"
+#include "service/replication/replication.hpp"
 #include "service/report/diagnose.hpp"
 #include "service/rules/missed_names.hpp"
 #include "service/topics/match_healer.hpp"
@@ -86,6 +88,7 @@ void DomainService::complete(store::Completion completion, Now now) {
         }
     } else if (auto* listed = std::get_if<store::SamplesListed>(&completion)) {
         replay_->on_listed(*listed, now);
+        replication_->on_listed(*listed);
     } else if (auto* read = std::get_if<store::SamplesRead>(&completion)) {
         replay_->on_read(*read, now);
     } else if (auto* saved = std::get_if<store::RecordSaved>(&completion)) {
@@ -159,8 +162,11 @@ void DomainService::drain_events(Side side, Now now) {
         on_common_event(*event, side, now);
         if (side == Side::ingest) {
             on_ingest_event(*event, now);
+            questions_->on_ingest_event(*event, now.mono);
         } else {
+            replication_->on_event(*event, now.mono);
             on_replay_event(*event, now);
+            questions_->on_replay_event(*event, now.mono);
         }
     }
     for (const GuidPrefix& process : ended_processes_.take())
@@ -205,7 +211,7 @@ void DomainService::on_ingest_event(const participant::ParticipantEvent& event, 
     } else if (const auto* reader = std::get_if<discovery::ReaderFound>(&event)) {
         graph_->on_reader_found(reader->data, now);
     } else if (const auto* answered = std::get_if<participant::WriterAnswered>(&event)) {
-        ingest_->writers().on_answered(answered->writer);
+        ingest_->writers().on_answered(answered->writer, now.mono);
         replay_->on_writer_answered(answered->writer, answered->held, now);
     } else if (const auto* silent = std::get_if<participant::WriterSilent>(&event)) {
         if (const auto ended = ingest_->writers().on_port_closed(silent->writer)) {
@@ -263,6 +269,21 @@ void DomainService::on_replay_event(const participant::ParticipantEvent& event, 
     send_probes(now);
 }
 
+void DomainService::take_copies(Now now) {
+    for (const CopiedSource& copied : ingest_->recorder().take_copied()) {
+        if (const ServedGroup* group = groups_.find(copied.group))
+            ingest_->writers().on_copied(*group, copied.source, now);
+        if (copied.is_missed) replay_->on_copied(copied);
+    }
+}
+
+// The requests of other daemons and of applications are about all stored groups.
+void DomainService::tick_requests(Now now) {
+    if (!serving()) return;
+    if (replication_->tick(now)) replay_->wake_waiting();
+    questions_->tick(now.mono);
+}
+
 void DomainService::turn(Now now) {
     if (phase_ == Phase::ended || phase_ == Phase::offline) return;
     secured_->tick(now);
@@ -292,11 +313,7 @@ void DomainService::turn(Now now) {
     for (const auto& [group, writer] : ingest_->recorder().take_keyless())
         types_->on_keyless_sample(*group, writer, now);
     ingest_->flush(now);
-    for (const CopiedSource& copied : ingest_->recorder().take_copied()) {
-        if (const ServedGroup* group = groups_.find(copied.group))
-            ingest_->writers().retire(*group, copied.source, now);
-        replay_->on_copied(copied);
-    }
+    take_copies(now);
     if (ingest_->opener().tick(now)) topics_->serve_all(now);
     graph_->tick(now);
     if (now.mono >= types_->next_deadline()) replay_->wake_waiting();
@@ -306,6 +323,7 @@ void DomainService::turn(Now now) {
     topics_->tick(now);
     if (ingest_->writers().owners().tick(now)) replay_->wake_waiting();
     ingest_->losses().expire(now.mono);
+    ingest_->losses().report_unfilled(now);
     if (announced()) launches_->tick(now);
     for (const GuidPrefix& participant : launches_->take_absent())
         ingest_->writers().retire_covered(participant, now);
@@ -314,6 +332,7 @@ void DomainService::turn(Now now) {
     settle_publishers(now);
     if (services_->tick(now)) replay_->wake_waiting();
     replay_->tick(now);
+    tick_requests(now);
     send_probes(now);
     drain_events(Side::ingest, now);
     drain_events(Side::replay, now);
@@ -345,6 +364,8 @@ MonoTime DomainService::next_deadline() const {
                              healer_->next_deadline(),
                              retractions_.next_deadline(),
                              topics_->next_deadline()});
+    if (serving())
+        due = std::min({due, replication_->next_deadline(), questions_->next_deadline()});
     for (const auto& participant : participants_)
         due = std::min(due, participant->next_deadline());
     return due;

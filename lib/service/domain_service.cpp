@@ -1,9 +1,11 @@
 #include "service/domain_service.hpp"
 
 #include "base/invariant.hpp"
+#include "service/clients/client_questions.hpp"
 #include "service/ingest/ingest.hpp"
 #include "service/peers/deaf_peers.hpp"
 #include "service/replay/replay.hpp"
+#include "service/replication/replication.hpp"
 #include "service/report/backup_watch.hpp"
 #include "service/report/holds.hpp"
 #include "service/ros/diagnostics_writer.hpp"
@@ -24,6 +26,7 @@ ServiceAnnouncement announcement(const DomainOptions& domain, Side side, const R
     ServiceAnnouncement said;
     said.role = side == Side::replay ? ServiceRole::replay : ServiceRole::ingest;
     said.priority = domain.config.replay.priority;
+    said.protocol = 1;
     said.host = domain.host_name;
     // Written ahead with each start.
     said.run = static_cast<std::uint64_t>(reserved.spdp_number.value);
@@ -82,6 +85,11 @@ DomainService::DomainService(DomainOptions options, EventLog& events, RateLimit&
         context_, replay, ingest, *publishers_, *launches_, *cover_, *services_, rate);
     topics_ = std::make_unique<TopicManager>(
         context_, options_, phase_, replay, *ingest_, *replay_, *types_);
+    const DomainParts parts{context_, ingest, replay, *ingest_, *replay_, *topics_, sources};
+    replication_ = std::make_unique<Replication>(
+        parts, announcement(options_, Side::replay, numbers_.of(Side::replay)).run);
+    context_.peer_sync = replication_.get();
+    questions_ = std::make_unique<ClientQuestions>(parts, *replication_);
     stalls_ = std::make_unique<StallMonitor>(
         context_, StallMonitor::Observed{ingest, replay, ingest_->gate(), replay_->deliveries()});
     healer_ = std::make_unique<MatchHealer>(context_, ingest, *stalls_);
@@ -171,6 +179,7 @@ std::vector<TopicEffect> DomainService::reload(Config next, Now now) {
     const Config before = std::exchange(options_.config, std::move(next));
     services_->set_priority(config().replay.priority);
     std::vector<TopicEffect> effects = topics_->reload(before, now);
+    replication_->on_reload(now.mono);
     if (announced()) launches_->start(now.mono);
     for (const auto& [guid, writer] : participants_[Side::ingest]->sedp().writers())
         report_missed_name(context_, writer, now);
@@ -224,6 +233,7 @@ void DomainService::end(Now now) {
     if (announced()) {
         // The last samples are handed over however much the store has to do.
         context_.store_blocked = false;
+        context_.peer_sync = &PeerSync::none();
         turn(now);
         replay_->on_stop(now.mono);
         ingest_->losses().save_details();
@@ -306,7 +316,8 @@ DomainView DomainService::view() const {
             context_.access,
             *cover_,
             replay_->facts(),
-            *launches_};
+            *launches_,
+            *replication_};
 }
 
 }  // namespace durability::service

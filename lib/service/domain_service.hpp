@@ -34,6 +34,7 @@
 namespace durability::service {
 
 class BackupWatch;
+class ClientQuestions;
 class DeafPeers;
 class DiagnosticsWriter;
 class LaunchTable;
@@ -159,6 +160,8 @@ class DomainService {
     void on_purged(const store::GroupPurged& purged);
     void on_won(const store::SamplesWon& won, Now now);
     void send_probes(Now now);
+    void take_copies(Now now);
+    void tick_requests(Now now);
 
     DomainOptions options_;
     Phase phase_{Phase::created};
@@ -183,6 +186,8 @@ class DomainService {
     std::unique_ptr<DiscoveryServers> servers_;
     std::unique_ptr<Replay> replay_;
     std::unique_ptr<TopicManager> topics_;
+    std::unique_ptr<Replication> replication_;
+    std::unique_ptr<ClientQuestions> questions_;
     std::unique_ptr<StallMonitor> stalls_;
     std::unique_ptr<MatchHealer> healer_;
     std::unique_ptr<DeafPeers> deaf_;

@@ -25,6 +25,7 @@
 #include <thread>
 #include <vector>
 
+#include <fcntl.h>
 #include <sched.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -113,6 +114,30 @@ std::thread serve_on_hanging_disk(DurabilityService& service) {
 }
 
 }  // namespace
+
+TEST_CASE("the library writes its events to stderr only on request") {
+    const test::ScratchFolder folder;
+    const bool is_requested = GENERATE(false, true);
+    ServiceOptions options = options_in(folder);
+    options.events_to_stderr = true;
+    std::string expected;
+    options.on_event = [&](const Event& event) { expected += to_line(event) + '\n'; };
+
+    const auto path = folder.path() / "stderr";
+    const UniqueFd original(::dup(STDERR_FILENO));
+    ::dup2(UniqueFd(::creat(path.c_str(), 0600)).get(), STDERR_FILENO);
+    const bool has_started = (is_requested ? DurabilityService::start(options)
+                                           : DurabilityService::start_with_config(options.config))
+                                 .has_value();
+    ::dup2(original.get(), STDERR_FILENO);
+
+    REQUIRE(has_started);
+    CHECK(std::filesystem::exists(folder.path() / "state"));
+    std::string written;
+    std::getline(std::ifstream(path), written, '\0');
+    CHECK(written == expected);
+    CHECK((written.find("event=") != std::string::npos) == is_requested);
+}
 
 TEST_CASE("a disk that answers after the service was shut down finds nobody missing") {
     const test::ScratchFolder folder;

@@ -69,6 +69,8 @@ durabilityd_add_command_test("interop/oracle: more scenarios" LABELS slow CPU 20
     ENVIRONMENT DURABILITYD_SIM_SEED=37 DURABILITYD_SIM_RUNS=120 COMMAND ${interop_tests} [oracle])
 durabilityd_add_command_test("interop/stories: 300 stories" LABELS slow CPU 200
     ENVIRONMENT DURABILITYD_SIM_RUNS=300 COMMAND ${interop_tests} [seeds],[vendors])
+durabilityd_add_command_test("interop/stories: 300 stories with two daemons" LABELS slow CPU 200
+    ENVIRONMENT DURABILITYD_SIM_RUNS=300 COMMAND ${interop_tests} [redundancy])
 
 # Some cases once more with the Cyclone DDS and Fast DDS of Debian 13.
 function(add_debian_13_test name spec)
@@ -93,6 +95,7 @@ function(add_fastdds_3_6_test name spec)
         COMMAND ${with_fastdds_3_6} ${interop_tests} ${spec})
 endfunction()
 add_fastdds_3_6_test("type lookup" "[fastdds_3]")
+add_fastdds_3_6_test("two daemons" "[redundancy]" slow)
 add_fastdds_3_6_test(depth "[announced_depth]")
 add_fastdds_3_6_test("crash cover" "a killed publisher is served before its lease expires*")
 add_fastdds_3_6_test("sample sizes" "samples of every size*")

@@ -31,7 +31,7 @@ struct Sample {
     bool is_autodispose{false};
     Sender sender{Sender::daemon};
     Time at{};
-    bool is_write_dispose{false};  // a value and its autodispose came in one sample
+    bool is_write_dispose{false};  // a value and its dispose came in one sample
 };
 
 struct OperationRecord {

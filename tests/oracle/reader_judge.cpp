@@ -125,10 +125,43 @@ class ReaderJudge {
                                  sample.at > model_.written(operation) + writer.lifespan + 1s &&
                                  model_.is_in_view(reader_, {model_.written(operation), sample.at});
         return reader_.durability == Durability::volatile_kind || !is_readable(operation) ||
-               has_expired ||
+               has_expired || shows_disposed_row(sample) ||
                (model_.is_value(operation) && model_.is_of_owner(operation) == Answer::no) ||
                (sample.is_autodispose && model_.is_autodisposed(operation) == Answer::no &&
-                !model_.may_dispose_at_end(index_, operation, sample.at));
+                !model_.may_dispose_at_end(index_, operation, sample.at) &&
+                !is_sent_with_dispose(sample));
+    }
+
+    [[nodiscard]] bool is_table() const {
+        return topic_.keys > 0 && topic_.depth == 1 && !topic_.has_writer_scope;
+    }
+
+    // The last value of a table's disposed row comes in one sample with a dispose.
+    [[nodiscard]] bool is_sent_with_dispose(const Sample& sample) const {
+        if (!sample.is_write_dispose || topic_.keys == 0 || topic_.depth != 1) return false;
+        for (std::size_t other = 0; other < model_.scenario.operations.size(); ++other) {
+            if (model_.instance_of(other) == model_.instance_of(sample.operation) &&
+                model_.disposes(other) && model_.written(other) <= sample.at &&
+                (other > sample.operation || model_.have_crossed(other, sample.operation)))
+                return true;
+        }
+        return false;
+    }
+
+    // The value's writer had disposed its row long before, and no other writer has touched the row.
+    [[nodiscard]] bool shows_disposed_row(const Sample& sample) const {
+        const std::size_t value = sample.operation;
+        if (!is_table() || record_.disposed || !model_.is_value(value) || sample.is_write_dispose ||
+            sample.is_autodispose || !model_.is_in_view(reader_, {record_.started, sample.at}))
+            return false;
+        bool is_disposed = false;
+        for (std::size_t other = 0; other < model_.scenario.operations.size(); ++other) {
+            if (model_.instance_of(other) != model_.instance_of(value)) continue;
+            if (&model_.writer_of(other) != &model_.writer_of(value)) return false;
+            is_disposed = is_disposed || (other > value && model_.disposes(other) &&
+                                          model_.received(other) < record_.started);
+        }
+        return is_disposed;
     }
 
     // The reader had the value from its writer, and the instance from no other. So it has disposed

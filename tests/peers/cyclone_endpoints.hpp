@@ -49,8 +49,9 @@ class CycloneWriter final : public Writer {
         if (service_.writer == 0) durability_service_init(&service_, writer_);
         return refusal(durability_wait_for_service(&service_, DDS_MSECS(timeout.count())));
     }
-    std::string wait_stored(std::chrono::milliseconds timeout) override {
-        return refusal(durability_wait_until_stored(&service_, DDS_MSECS(timeout.count())));
+    std::string wait_stored(std::chrono::milliseconds timeout, std::size_t daemons) override {
+        return refusal(
+            durability_wait_until_stored_by(&service_, daemons, DDS_MSECS(timeout.count())));
     }
 
   private:
@@ -99,6 +100,10 @@ class CycloneReader final : public Reader {
     }
 
     void use_filter(std::size_t capacity) override { durability_filter_init(&filter_, capacity); }
+    std::string wait_history(std::chrono::milliseconds timeout) override {
+        const dds_return_t code = durability_wait_for_history(reader_, DDS_MSECS(timeout.count()));
+        return code == DDS_RETCODE_OK ? "" : dds_strretcode(code);
+    }
 
     void take(const std::function<void(const Received&)>& each) override {
         while (take_batch(each) > 0) {

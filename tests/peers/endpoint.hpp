@@ -64,7 +64,7 @@ class Writer {
     virtual bool wait_acks(std::chrono::milliseconds timeout) = 0;
     // The waits of the application header. Each answers an empty string, or why not.
     virtual std::string wait_service(std::chrono::milliseconds timeout) = 0;
-    virtual std::string wait_stored(std::chrono::milliseconds timeout) = 0;
+    virtual std::string wait_stored(std::chrono::milliseconds timeout, std::size_t daemons) = 0;
 };
 
 class Reader {
@@ -78,6 +78,8 @@ class Reader {
     virtual void take(const std::function<void(const Received&)>& each) = 0;
     // From now on take() asks the duplicate filter of the application header.
     virtual void use_filter(std::size_t capacity) = 0;
+    // The wait of the application header. Answers an empty string, or why not.
+    virtual std::string wait_history(std::chrono::milliseconds timeout) = 0;
 };
 
 class Participant {

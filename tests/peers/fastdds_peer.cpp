@@ -239,8 +239,8 @@ class FastWriter final : public Writer {
     std::string wait_service(std::chrono::milliseconds timeout) override {
         return refusal(service_.wait_for_service(writer_, timeout));
     }
-    std::string wait_stored(std::chrono::milliseconds timeout) override {
-        return refusal(service_.wait_until_stored(writer_, timeout));
+    std::string wait_stored(std::chrono::milliseconds timeout, std::size_t daemons) override {
+        return refusal(service_.wait_until_stored(writer_, timeout, daemons));
     }
 
   private:
@@ -278,14 +278,21 @@ class FastReader final : public Reader {
                dds::Topic* topic,
                FastType& type,
                const dds::DataReaderQos& qos,
-               Watcher& watcher)
+               Watcher& watcher,
+               client::Service& service)
         : sample_(type),
+          service_(service),
           subscriber_(subscriber),
           listener_(watcher),
           reader_(need(subscriber->create_datareader(topic, qos, &listener_), "create reader")) {}
     ~FastReader() override { subscriber_->delete_datareader(reader_); }
 
     void use_filter(std::size_t capacity) override { filter_.emplace(capacity); }
+    std::string wait_history(std::chrono::milliseconds timeout) override {
+        const client::History result = service_.wait_for_history(reader_, timeout);
+        return result == client::History::ok ? ""
+                                             : fmt::format("result {}", static_cast<int>(result));
+    }
 
     void take(const std::function<void(const Received&)>& each) override {
         dds::SampleInfo info;
@@ -312,6 +319,7 @@ class FastReader final : public Reader {
 
   private:
     Sample sample_;
+    client::Service& service_;
     dds::Subscriber* subscriber_;
     ReaderListener listener_;
     dds::DataReader* reader_;
@@ -333,7 +341,7 @@ dds::DomainParticipantQos participant_qos(const Options& options) {
     dds::DomainParticipantQos qos = dds::PARTICIPANT_QOS_DEFAULT;
     qos.name("peer_fastdds");
     for (const auto& [name, value] : options.properties)
-        qos.properties().properties().emplace_back(name, value);
+        qos.properties().properties().emplace_back(name, value, name.rfind("durabilityd.", 0) == 0);
     if (!options.enclave.empty()) {
         for (const auto& [name, value] : fastdds_security(options.enclave))
             qos.properties().properties().emplace_back(name, value);
@@ -421,7 +429,7 @@ class FastParticipant final : public Participant {
         dds::DataReaderQos qos = dds::DATAREADER_QOS_DEFAULT;
         fill_common(options_, durability, qos);
         positive_acks_policy(qos.reliable_reader_qos()).enabled = !options_.positive_acks;
-        return std::make_unique<FastReader>(subscriber, topic_, *own_type_, qos, watcher);
+        return std::make_unique<FastReader>(subscriber, topic_, *own_type_, qos, watcher, service_);
     }
 
   private:

@@ -43,7 +43,8 @@ both:  --domain N  --topic NAME  --type unkeyed|keyed|NAME (a type of keys.idl)
        --large-backlog (Cyclone DDS: a writer blocks only at 500 kB of unacknowledged samples)
        --key-hashes yes|no (Cyclone DDS: whether writers send a key hash with each sample)
        --client (uses the application header: a reader prints DROPPED for a duplicate, and a
-       writer takes the orders wait_service and wait_stored)
+       writer takes the orders wait_service and wait_stored [DAEMONS])
+       --wait-history (with --client: a reader prints what it has after that wait, then HISTORY)
 pub:   --node NAME (of ROS 2; said in ros_discovery_info)  --late-node NAME (Cyclone: said after 0.7 s)
        --payload FILE (Fast DDS: every sample is these bytes, encapsulation header included)
        --count N  --size BYTES | --sizes A,B,C  --keys K  --first-key K  --rate HZ  --start-seq N
@@ -338,6 +339,7 @@ std::map<std::string_view, bool Options::*> flags(Command command) {
     table["--latencies"] = &Options::latencies;
     table["--large-backlog"] = &Options::large_backlog;
     table["--client"] = &Options::client;
+    table["--wait-history"] = &Options::wait_history;
     table["--bench"] = &Options::bench;
     if (command == Command::publish) table["--batch"] = &Options::batch;
     if (command == Command::subscribe) {

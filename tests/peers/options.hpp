@@ -118,6 +118,7 @@ struct Options {
     bool bench{false};
     bool large_backlog{false};  // Cyclone DDS only
     bool client{false};         // the program uses the application header of its vendor
+    bool wait_history{false};
 
     // pub
     std::uint32_t count{0};

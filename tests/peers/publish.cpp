@@ -84,8 +84,8 @@ class Publication {
         emit("SERVICE");
     }
 
-    void wait_stored() {
-        check("wait_stored", writer_.wait_stored(options_.timeout));
+    void wait_stored(std::size_t daemons) {
+        check("wait_stored", writer_.wait_stored(options_.timeout, daemons));
         emit(fmt::format("STORED {}", written_));
     }
 
@@ -200,7 +200,7 @@ bool obey(const std::string& line, Publication& publication, Writer& writer) {
     } else if (order == "wait_service") {
         publication.wait_service();
     } else if (order == "wait_stored") {
-        publication.wait_stored();
+        publication.wait_stored(std::max(argument, 1U));
     } else if (!order.empty()) {
         fail(exit_usage, fmt::format("unknown order: {}", order));
     }

@@ -123,6 +123,10 @@ class ReaderSession {
           created_(Clock::now()),
           reader_(participant.create_reader(durability, watcher_)) {
         if (options.client) reader_->use_filter(filter_capacity);
+        if (!options.wait_history) return;
+        const std::string refusal = reader_->wait_history(options.timeout);
+        take();
+        emit(refusal.empty() ? "HISTORY" : "ERROR wait_history: " + refusal);
     }
 
     void take() {

@@ -152,6 +152,11 @@ class Application {
     [[nodiscard]] const GuidPrefix& prefix() const { return prefix_; }
     [[nodiscard]] VendorId vendor() const { return vendor_; }
     [[nodiscard]] bool knows(const GuidPrefix& other) const { return spdp_.find(other) != nullptr; }
+    // The last direct message of that participant; see discovery::DirectMessages.
+    [[nodiscard]] std::string message_from(const GuidPrefix& other) const {
+        const Buffer* const text = sedp_.message_from(other);
+        return text == nullptr ? "" : std::string(text->begin(), text->end());
+    }
     // The writers of other participants that it has discovered on the topic.
     [[nodiscard]] std::size_t known_writers(const std::string& topic) const;
     [[nodiscard]] const std::vector<std::unique_ptr<AppReader>>& readers() const {

@@ -254,4 +254,47 @@ TEST_CASE("a set comes through a bad network, also one larger than can be asked 
     }
 }
 
+TEST_CASE("a set across two writers is served whole or not at all") {
+    const int steps = GENERATE(range(1, 5));  // of the second set, before the kill
+    const bool is_same_topic = GENERATE(false, true);
+    const bool loses_second_part = GENERATE(false, true);
+    CAPTURE(steps, is_same_topic, loses_second_part);
+    EndpointChoice left = coherent;
+    left.adjust = [](discovery::EndpointData& data) {
+        data.qos.presentation.access_scope = PresentationScope::group;
+    };
+    EndpointChoice right = left;
+    if (!is_same_topic) right.topic = "other";
+    World world;
+    world.start_daemon();
+    Application& talker = world.start_application(vendor::eprosima);
+    const std::array writers{&world.create_writer(talker, left),
+                             &world.create_writer(talker, right)};
+    world.run(1s);
+    const auto write_set = [&](std::int64_t set, int count, bool loses) {
+        for (int step = 0; step < count; ++step) {
+            ModelWriter& writer = *writers.at(step % 2 == 0 ? 0 : 1);
+            writer.group_set = SequenceNumber{set};
+            world.loses = loses && step % 2 == 1 ? has_user_data : nullptr;
+            step < 2 ? world.write_set(writer, 2, false) : world.end_set(writer);
+            if (!loses) world.run(200ms);
+        }
+    };
+    write_set(1, 4, false);
+    write_set(2, steps, loses_second_part);
+    world.end_application(talker, Ending::killed);
+    world.loses = nullptr;
+    world.run(15s);
+
+    const bool is_whole = steps == 4 && !loses_second_part;
+    Application& listener = world.start_application(vendor::eprosima);
+    for (const ModelWriter* writer : writers) {
+        const AppReader& reader =
+            world.create_reader(listener, {.topic = writer->data().topic, .coherent = true});
+        world.run(3s);
+        CHECK(received(reader, writer->guid()) == (is_whole ? "[1 2] [4 5]" : "[1 2]"));
+    }
+    CHECK(reason_of_drop(world.daemon()).empty() == is_whole);
+}
+
 }  // namespace coherent_test

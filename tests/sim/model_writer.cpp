@@ -49,6 +49,7 @@ std::int64_t ModelWriter::write(Now now, rtps::Outbox& out, std::size_t size) {
     Stored sample{make_payload(last_ + 1, size), to_timestamp(now.wall), {}};
     wire::InlineQos qos;
     if (set_ != 0) qos.coherent_set = SequenceNumber{set_};
+    if (set_ != 0) qos.group_coherent_set = group_set;
     if (data_.guid.entity.is_keyed() && data_.vendor == vendor::eprosima)
         qos.key_hash = small_key_hash(static_cast<std::uint8_t>(last_ + 1));
     if (qos.coherent_set || qos.key_hash) wire::encode_inline_qos(sample.inline_qos, qos);
@@ -63,6 +64,7 @@ void ModelWriter::end_set(Now now, rtps::Outbox& out) {
     set_ = 0;
     wire::InlineQos qos;
     qos.coherent_set = wire::no_coherent_set;
+    qos.group_coherent_set = group_set;
     Stored end{{}, to_timestamp(now.wall), {}};
     wire::encode_inline_qos(end.inline_qos, qos);
     publish(std::move(end), now, out);

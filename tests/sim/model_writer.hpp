@@ -46,6 +46,7 @@ class ModelWriter {
     std::int64_t say(Buffer payload, Now now, rtps::Outbox& out);
     // What is written from now on is one coherent set; end_set() ends it with an empty sample.
     void begin_set() { set_ = last_ + 1; }
+    std::optional<SequenceNumber> group_set;  // the publisher's number of the sets that follow
     void end_set(Now now, rtps::Outbox& out);
     // Ends the instance of a keyed topic that sample `instance` is of: with its key, without a key
     // hash, as Cyclone DDS does.

@@ -1,10 +1,11 @@
-// What cyclonedds.h and fastdds.hpp share: the mark of the daemon's readers, and the duplicate
-// filter. C99 and C++11, without any DDS header. See durabilityd-client(7).
+// What cyclonedds.h and fastdds.hpp share: the texts that are exchanged with the daemon, and the
+// duplicate filter. C99 and C++11, without any DDS header. See durabilityd-client(7).
 #ifndef DURABILITY_CLIENT_COMMON_H
 #define DURABILITY_CLIENT_COMMON_H
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -19,26 +20,138 @@
 // In a reader's USER_DATA: the program takes values only from DURABILITY_NEW samples.
 #define DURABILITY_READER_MARK "durabilityd=orders;"
 
-static inline bool durability_detail_contains(const void* data, size_t size, const char* text) {
+// The text behind the first `text` in the data, or null.
+static inline const char* durability_detail_behind(const void* data,
+                                                   size_t size,
+                                                   const char* text) {
+    const char* const begin = DURABILITY_CAST(const char*, data);
     const size_t length = strlen(text);
     for (size_t at = 0; at + length <= size; ++at) {
-        if (memcmp(DURABILITY_CAST(const char*, data) + at, text, length) == 0) return true;
+        if (memcmp(begin + at, text, length) == 0) return begin + at + length;
     }
-    return false;
+    return NULL;
+}
+
+static inline bool durability_detail_contains(const void* data, size_t size, const char* text) {
+    return durability_detail_behind(data, size, text) != NULL;
+}
+
+static inline void durability_detail_hex(const uint8_t guid[16], char hex[33]) {
+    for (size_t i = 0; i < 32; ++i)
+        hex[i] = "0123456789abcdef"[i % 2 == 0 ? guid[i / 2] / 16 : guid[i / 2] % 16];
+    hex[32] = 0;
 }
 
 // Whether a reader with this USER_DATA stores the samples of the writer with this GUID.
 static inline bool durability_reader_stores(const void* user_data,
                                             size_t size,
                                             const uint8_t writer[16]) {
-    char hex[33] = {0};
-    for (size_t i = 0; i < 32; ++i)
-        hex[i] = "0123456789abcdef"[i % 2 == 0 ? writer[i / 2] / 16 : writer[i / 2] % 16];
+    char hex[33];
+    durability_detail_hex(writer, hex);
     return durability_detail_contains(user_data, size, "durabilityd=stores;") &&
            !durability_detail_contains(user_data, size, hex);
 }
 
-// A table applies all but DURABILITY_DUPLICATE. A log appends what durability_is_first() accepts.
+enum {
+    // A question costs each node a discovery packet, so a writer first waits this long for all of
+    // its readers. The first wait is longer, because its readers may only just have matched.
+    DURABILITY_DETAIL_FIRST_GRACE_MS = 250,
+    DURABILITY_DETAIL_GRACE_MS = 20,
+    // After this time without a newer daemon, an older one makes the wait for the history fail.
+    DURABILITY_DETAIL_DISCOVERY_MS = 3000,
+    DURABILITY_DETAIL_REPORTED = 16,  // readers
+    DURABILITY_DETAIL_QUESTION_SIZE = 160 + 33 * DURABILITY_DETAIL_REPORTED
+};
+
+// The readers that have acknowledged all that a writer wrote from `from` to `until`, in
+// nanoseconds.
+typedef struct durability_detail_report {
+    int64_t from, until;
+    size_t count;
+    uint8_t readers[DURABILITY_DETAIL_REPORTED][16];
+} durability_detail_report;
+
+static inline unsigned long long durability_detail_number(const char** at, const char* end) {
+    unsigned long long number = 0;
+    for (; *at != end && **at >= '0' && **at <= '9'; ++*at)
+        number = 10 * number + DURABILITY_CAST(unsigned, **at - '0');
+    return number;
+}
+
+// Replaces the question at the end of an endpoint's USER_DATA, and adds `mark` if that is missing.
+// `text` has room for DURABILITY_DETAIL_QUESTION_SIZE more bytes. Returns the question's number,
+// which is the last one's plus `step`. `report` may be null.
+static inline uint64_t durability_detail_put_question(char* text,
+                                                      size_t* size,
+                                                      const char* mark,
+                                                      unsigned step,
+                                                      const durability_detail_report* report) {
+    const char* const key = "durabilityd.ask=";
+    const char* last = durability_detail_behind(text, *size, key);
+    char* end = text + (last ? DURABILITY_CAST(size_t, last - text) - strlen(key) : *size);
+    const unsigned long long number =
+        step + (last ? durability_detail_number(&last, text + *size) : 0);
+    const bool has_mark =
+        durability_detail_contains(text, DURABILITY_CAST(size_t, end - text), mark);
+    end += snprintf(end, 80, "%s%s%llu;", has_mark ? "" : mark, key, number);
+    if (report && report->count > 0) {
+        end += snprintf(end,
+                        72,
+                        "durabilityd.delivered=%lld,%lld",
+                        DURABILITY_CAST(long long, report->from),
+                        DURABILITY_CAST(long long, report->until));
+        for (size_t i = 0; i < report->count; ++i, end += 32) {
+            *end++ = ',';
+            durability_detail_hex(report->readers[i], end);
+        }
+        *end++ = ';';
+    }
+    *size = DURABILITY_CAST(size_t, end - text);
+    return number;
+}
+
+// Whether the header may use a writer's USER_DATA, which the application may need for itself.
+static inline bool durability_detail_may_ask(const void* user_data, size_t size) {
+    return size == 0 || durability_detail_contains(user_data, size, DURABILITY_WRITER_MARK);
+}
+
+typedef enum durability_detail_answer {
+    DURABILITY_DETAIL_NO_ANSWER = 0,
+    DURABILITY_DETAIL_UNABLE,
+    DURABILITY_DETAIL_PARTIAL,  // the daemon has what was written since it matched the writer
+    DURABILITY_DETAIL_COMPLETE
+} durability_detail_answer;
+
+// Whether this USER_DATA has the answers of the daemon whose reader has that GUID.
+static inline bool durability_detail_is_from(const void* user_data,
+                                             size_t size,
+                                             const uint8_t reader[16]) {
+    char text[53] = "durabilityd.answers=";
+    durability_detail_hex(reader, text + 20);
+    text[44] = 0;  // behind the GUID's prefix
+    return durability_detail_contains(user_data, size, text);
+}
+
+// What this USER_DATA answers to the endpoint's question, or to a later one.
+static inline durability_detail_answer durability_detail_answer_in(const void* user_data,
+                                                                   size_t size,
+                                                                   const uint8_t endpoint[16],
+                                                                   uint64_t question) {
+    if (question == 0 || !durability_detail_contains(user_data, size, "durabilityd.answers="))
+        return DURABILITY_DETAIL_NO_ANSWER;
+    char key[34] = {0};
+    durability_detail_hex(endpoint, key);
+    key[32] = '=';
+    const char* const end = DURABILITY_CAST(const char*, user_data) + size;
+    const char* at = durability_detail_behind(user_data, size, key);
+    if (!at || durability_detail_number(&at, end) < question) return DURABILITY_DETAIL_NO_ANSWER;
+    const size_t length = end - at < 10 ? DURABILITY_CAST(size_t, end - at) : 10;
+    if (durability_detail_contains(at, length, ",complete;")) return DURABILITY_DETAIL_COMPLETE;
+    return durability_detail_contains(at, length, ",partial;") ? DURABILITY_DETAIL_PARTIAL
+                                                               : DURABILITY_DETAIL_UNABLE;
+}
+
+// A table takes its values from DURABILITY_NEW. A log appends what durability_is_first() accepts.
 typedef enum durability_verdict {
     DURABILITY_DUPLICATE = 0,  // seen before: drop it
     DURABILITY_NEW,            // not seen before

@@ -1,12 +1,14 @@
-// For Fast DDS 2 and 3 programs in C++11: wait until durabilityd has stored a writer's samples, and
-// drop duplicates in a reader. Nothing to link. See durabilityd-client(7).
+// For Fast DDS 2 and 3 programs in C++11: wait until durabilityd has stored a writer's samples or
+// has sent a reader its history, and drop duplicates. Nothing to link. See durabilityd-client(7).
 #pragma once
 
 #include <fastdds/dds/domain/DomainParticipant.hpp>
 #include <fastdds/dds/domain/DomainParticipantListener.hpp>
 #include <fastdds/dds/publisher/DataWriter.hpp>
 #include <fastdds/dds/publisher/Publisher.hpp>
+#include <fastdds/dds/subscriber/DataReader.hpp>
 #include <fastdds/dds/subscriber/SampleInfo.hpp>
+#include <fastdds/dds/subscriber/qos/DataReaderQos.hpp>
 
 #include "durability/client_common.h"
 
@@ -51,6 +53,48 @@ bool is_ok(const ReturnCode& code) {
     return code == ReturnCode{};
 }
 
+using Seconds = std::chrono::duration<double>;
+using Clock = std::chrono::steady_clock;
+
+inline int64_t wall_time() {
+    return std::chrono::system_clock::now().time_since_epoch() / std::chrono::nanoseconds(1);
+}
+
+inline bool has_same_prefix(const Id& one, const Id& other) {
+    return std::equal(one.begin(), one.begin() + 12, other.begin());
+}
+
+template <class Qos>
+bool is_durable(const Qos& qos) {
+    return qos.reliability().kind == fast_dds::RELIABLE_RELIABILITY_QOS &&
+           qos.durability().kind != fast_dds::VOLATILE_DURABILITY_QOS;
+}
+
+// See durability_detail_put_question().
+template <class Qos>
+uint64_t put_question(Qos& qos,
+                      const char* mark,
+                      unsigned step,
+                      const durability_detail_report* report) {
+    std::vector<char> text(qos.user_data().begin(), qos.user_data().end());
+    size_t size = text.size();
+    text.resize(size + DURABILITY_DETAIL_QUESTION_SIZE);
+    const uint64_t question =
+        durability_detail_put_question(text.data(), &size, mark, step, report);
+    qos.user_data().data_vec(std::vector<unsigned char>(text.data(), text.data() + size));
+    return question;
+}
+
+// Readers acknowledge only when a HEARTBEAT asks them to, which by default takes 3 s.
+inline void hasten_heartbeats(fast_dds::DataWriterQos& qos) {
+#if FASTDDS_VERSION_MAJOR >= 3
+    auto& period = qos.reliable_writer_qos().times.heartbeat_period;
+#else
+    auto& period = qos.reliable_writer_qos().times.heartbeatPeriod;
+#endif
+    if (period.seconds == 3 && period.nanosec == 0) period = {0, 100000000};
+}
+
 }  // namespace detail
 
 enum class Wait {
@@ -60,49 +104,91 @@ enum class Wait {
     bad_writer,   // null, BEST_EFFORT, VOLATILE, or with DisablePositiveACKs
 };
 
-// The daemon as the writers of one participant see it. Fast DDS before 3.2 shows matched readers
-// only to listeners, so pass it to create_participant(), with mask(). It must outlive the
+enum class History {
+    ok,           // the reader has all that was stored at the call, which may be nothing
+    timeout,      // not known; another call asks again
+    unsupported,  // the daemon is too old
+    unavailable,  // the daemon cannot serve this reader; see `durabilityctl explain`
+    bad_reader,   // null, BEST_EFFORT or VOLATILE
+};
+
+// The daemons as the endpoints of one participant see them. Fast DDS before 3.2 shows matched
+// readers only to listeners, so pass it to create_participant(), with mask(). It must outlive the
 // participant. A listener of yours that takes one of its callbacks must pass that on. Thread-safe.
 class Service : public fast_dds::DomainParticipantListener {
   public:
     static fast_dds::StatusMask mask() { return fast_dds::StatusMask::publication_matched(); }
 
     // Call it before writing. `timeout`: no daemon stores this writer's samples.
-    // Empty USER_DATA gets DURABILITY_WRITER_MARK.
+    // Empty USER_DATA gets DURABILITY_WRITER_MARK, and the header's questions follow that mark. The
+    // default heartbeat period becomes 100 ms.
     Wait wait_for_service(fast_dds::DataWriter* writer, std::chrono::duration<double> timeout) {
         if (!is_usable(writer)) return Wait::bad_writer;
-        if (writer->get_qos().user_data().empty()) {
-            const char* const mark = DURABILITY_WRITER_MARK;
-            fast_dds::DataWriterQos qos = writer->get_qos();
-            qos.user_data().data_vec(std::vector<unsigned char>(mark, mark + strlen(mark)));
-            writer->set_qos(qos);
-        }
-        const auto start = std::chrono::steady_clock::now();
+        ask(*writer, 0);
+        const auto start = detail::Clock::now();
         while (!begin(detail::id_of(writer->guid()))) {
-            if (std::chrono::steady_clock::now() - start >= timeout) return Wait::timeout;
+            if (detail::Clock::now() - start >= timeout) return Wait::timeout;
             std::this_thread::sleep_for(std::chrono::milliseconds(5));
         }
         return Wait::ok;
     }
 
-    // `ok`: all that was written since the last wait_for_service() is stored.
+    // `ok`: all that was written since the last wait_for_service() is stored, by so many daemons.
     // `timeout`: not known yet; the call may be repeated.
-    Wait wait_until_stored(fast_dds::DataWriter* writer, std::chrono::duration<double> timeout) {
+    Wait wait_until_stored(fast_dds::DataWriter* writer,
+                           std::chrono::duration<double> timeout,
+                           size_t daemons = 1) {
         if (!is_usable(writer)) return Wait::bad_writer;
-        const auto start = std::chrono::steady_clock::now();
-        while (!storing_readers(*writer).empty()) {
-            const auto code = writer->wait_for_acknowledgments({0, 10000000});
-            const auto waited = std::chrono::steady_clock::now() - start;
-            if (detail::is_ok(code))
-                return is_still_stored(*writer, waited) ? Wait::ok : Wait::interrupted;
-            if (waited >= timeout) return Wait::timeout;
+        const auto start = detail::Clock::now();
+        const int64_t called = detail::wall_time();
+        const detail::Id id = detail::id_of(writer->guid());
+        const detail::Seconds grace = std::min<detail::Seconds>(
+            timeout / 2,
+            std::chrono::milliseconds(report_of(id).count > 0 ? +DURABILITY_DETAIL_FIRST_GRACE_MS
+                                                              : +DURABILITY_DETAIL_GRACE_MS));
+        Evidence evidence;
+        for (bool has_asked = false;;) {
+            const detail::Seconds waited = detail::Clock::now() - start;
+            await_readers(*writer, waited, evidence);
+            const Tally tally = count_daemons(id, evidence, waited);
+            if (tally.storing == 0) return Wait::interrupted;
+            if (tally.present > 0 && tally.present + tally.late >= daemons) break;
+            if (waited >= std::max(timeout, evidence.trusted_from)) return Wait::timeout;
+            if (!has_asked && (evidence.is_acknowledged || waited >= grace)) {
+                evidence.question = ask(*writer, 1);
+                has_asked = true;
+            }
         }
-        return Wait::interrupted;
+        if (evidence.is_acknowledged) report_delivery(*writer, called);
+        const std::lock_guard<std::mutex> lock(mutex_);
+        first_writes_[id] = 0;
+        return Wait::ok;
+    }
+
+    // Adds DURABILITY_READER_MARK and a question to the reader's USER_DATA, so the reader needs a
+    // Filter.
+    History wait_for_history(fast_dds::DataReader* reader, std::chrono::duration<double> timeout) {
+        const auto start = detail::Clock::now();
+        const uint64_t question = reader == nullptr ? 0 : ask(*reader);
+        if (question == 0) return History::bad_reader;
+        for (;;) {
+            std::this_thread::sleep_for(std::chrono::milliseconds(2));
+            const auto waited = detail::Clock::now() - start;
+            const auto answer = best_answer(detail::id_of(reader->guid()), question);
+            if (answer != DURABILITY_DETAIL_NO_ANSWER)
+                return answer == DURABILITY_DETAIL_COMPLETE ? History::ok : History::unavailable;
+            if ((waited >= timeout ||
+                 waited >= std::chrono::milliseconds(+DURABILITY_DETAIL_DISCOVERY_MS)) &&
+                are_all_old())
+                return History::unsupported;
+            if (waited >= timeout) return History::timeout;
+        }
     }
 
     // Frees a few bytes before a writer is deleted, for programs that keep creating writers.
     void forget(const fast_dds::DataWriter* writer) {
         const std::lock_guard<std::mutex> lock(mutex_);
+        first_writes_.erase(detail::id_of(writer->guid()));
         for (auto& reader : readers_)
             reader.second.writers.erase(detail::id_of(writer->guid()));
     }
@@ -124,18 +210,29 @@ class Service : public fast_dds::DomainParticipantListener {
                                   bool& /*should_be_ignored*/) override {
         on_reader(status, data.guid, data.user_data.data_vec());
     }
+    void on_participant_discovery(fast_dds::DomainParticipant* /*participant*/,
+                                  fast_rtps::ParticipantDiscoveryStatus status,
+                                  const fast_dds::ParticipantBuiltinTopicData& data,
+                                  bool& /*should_be_ignored*/) override {
+        on_participant(status, data.guid, data.properties);
+    }
 #else
     using fast_dds::DomainParticipantListener::on_subscriber_discovery;
     void on_subscriber_discovery(fast_dds::DomainParticipant* /*participant*/,
                                  fast_rtps::ReaderDiscoveryInfo&& news) override {
         on_reader(news.status, news.info.guid(), news.info.m_qos.m_userData.data_vec());
     }
+    using fast_dds::DomainParticipantListener::on_participant_discovery;
+    void on_participant_discovery(fast_dds::DomainParticipant* /*participant*/,
+                                  fast_rtps::ParticipantDiscoveryInfo&& news) override {
+        on_participant(news.status, news.info.m_guid, news.info.m_properties);
+    }
 #endif
 
   private:
     struct Reader {
         std::vector<uint8_t> user_data;
-        // The matched writers. True: it has stored their samples since wait_for_service().
+        // The matched writers. True: since wait_for_service(), without a change of stores().
         std::map<detail::Id, bool> writers;
 
         bool stores(const detail::Id& writer) const {
@@ -143,27 +240,95 @@ class Service : public fast_dds::DomainParticipantListener {
         }
     };
 
-    static bool is_usable(const fast_dds::DataWriter* writer) {
-        if (writer == nullptr) return false;
-        const fast_dds::DataWriterQos& qos = writer->get_qos();
-        return qos.reliability().kind == fast_dds::RELIABLE_RELIABILITY_QOS &&
-               qos.durability().kind != fast_dds::VOLATILE_DURABILITY_QOS &&
-               !qos.reliable_writer_qos().disable_positive_acks.enabled;
+    // What one wait knows of the writer's samples.
+    struct Evidence {
+        uint64_t question = 0;
+        bool is_acknowledged = false;     // by all readers, or they have gone
+        std::set<detail::Id> matched;     // afterwards, where Fast DDS can tell
+        detail::Seconds trusted_from{0};  // otherwise: when the listener has heard of a lost reader
+    };
+
+    // Numbers of daemons.
+    struct Tally {
+        size_t storing = 0;  // since wait_for_service()
+        size_t present = 0;  // of these, those that have the samples
+        size_t late = 0;     // others that have them all
+    };
+
+    bool is_usable(const fast_dds::DataWriter* writer) {
+        const std::lock_guard<std::mutex> lock(qos_mutex_);
+        return writer != nullptr && detail::is_durable(writer->get_qos()) &&
+               !writer->get_qos().reliable_writer_qos().disable_positive_acks.enabled;
+    }
+
+    // Both return the number of the question. 0: it could not be asked.
+    uint64_t ask(fast_dds::DataWriter& writer,
+                 unsigned step,
+                 const durability_detail_report* report = nullptr) {
+        const std::lock_guard<std::mutex> lock(qos_mutex_);
+        const auto& data = writer.get_qos().user_data().data_vec();
+        if (!durability_detail_may_ask(data.data(), data.size()) ||
+            (step == 0 && durability_detail_contains(data.data(), data.size(), "durabilityd.ask=")))
+            return 0;
+        fast_dds::DataWriterQos qos = writer.get_qos();
+        detail::hasten_heartbeats(qos);
+        const uint64_t question = detail::put_question(qos, DURABILITY_WRITER_MARK, step, report);
+        return detail::is_ok(writer.set_qos(qos)) ? question : 0;
+    }
+
+    uint64_t ask(fast_dds::DataReader& reader) {
+        const std::lock_guard<std::mutex> lock(qos_mutex_);
+        fast_dds::DataReaderQos qos = reader.get_qos();
+        const uint64_t question = detail::put_question(qos, DURABILITY_READER_MARK, 1, nullptr);
+        return detail::is_durable(qos) && detail::is_ok(reader.set_qos(qos)) ? question : 0;
     }
 
     template <class Status>
     void on_reader(Status status,
                    const fast_rtps::GUID_t& guid,
                    const std::vector<uint8_t>& user_data) {
+        const detail::Id id = detail::id_of(guid);
         const std::lock_guard<std::mutex> lock(mutex_);
         if (status != Status::DISCOVERED_READER && status != Status::CHANGED_QOS_READER) {
-            readers_.erase(detail::id_of(guid));
+            readers_.erase(id);
+            answers_.erase(id);
             return;
         }
-        Reader& reader = readers_[detail::id_of(guid)];
+        if (durability_detail_contains(
+                user_data.data(), user_data.size(), "durabilityd.answers=")) {
+            answers_[id] = user_data;
+            return;
+        }
+        Reader& reader = readers_[id];
+        for (auto& writer : reader.writers) {
+            const bool stores =
+                durability_reader_stores(user_data.data(), user_data.size(), writer.first.data());
+            writer.second = writer.second && stores == reader.stores(writer.first);
+        }
         reader.user_data = user_data;
-        for (auto& writer : reader.writers)
-            writer.second = writer.second && reader.stores(writer.first);
+    }
+
+    template <class Status, class Properties>
+    void on_participant(Status status,
+                        const fast_rtps::GUID_t& guid,
+                        const Properties& properties) {
+        const std::lock_guard<std::mutex> lock(mutex_);
+        daemons_.erase(detail::id_of(guid));
+        if (status != Status::DISCOVERED_PARTICIPANT && status != Status::CHANGED_QOS_PARTICIPANT)
+            return;
+        for (const auto& property : properties) {
+            if (property.first() == "durabilityd.role")
+                daemons_.emplace(detail::id_of(guid), false);
+            if (property.first() == "durabilityd.protocol") daemons_[detail::id_of(guid)] = true;
+        }
+    }
+
+    bool are_all_old() {
+        const std::lock_guard<std::mutex> lock(mutex_);
+        for (const auto& daemon : daemons_) {
+            if (daemon.second) return false;
+        }
+        return !daemons_.empty();
     }
 
     bool begin(const detail::Id& writer) {
@@ -171,42 +336,126 @@ class Service : public fast_dds::DomainParticipantListener {
         bool is_found = false;
         for (auto& reader : readers_) {
             const auto match = reader.second.writers.find(writer);
-            if (match != reader.second.writers.end() && reader.second.stores(writer))
-                is_found = match->second = true;
+            if (match == reader.second.writers.end()) continue;
+            match->second = true;
+            is_found = is_found || reader.second.stores(writer);
         }
+        int64_t& first_write = first_writes_.emplace(writer, 1).first->second;
+        if (first_write != 0) first_write = detail::wall_time();
         return is_found;
     }
 
-    std::set<detail::Id> storing_readers(const fast_dds::DataWriter& writer) {
-        const detail::Id id = detail::id_of(writer.guid());
-        std::set<detail::Id> found;
+    // The applications' readers that were matched before the first write, until that is stored.
+    durability_detail_report report_of(const detail::Id& writer) {
         const std::lock_guard<std::mutex> lock(mutex_);
+        durability_detail_report report{};
+        if (first_writes_.count(writer) != 0) report.from = first_writes_.at(writer);
         for (const auto& reader : readers_) {
-            const auto match = reader.second.writers.find(id);
-            if (match != reader.second.writers.end() && match->second) found.insert(reader.first);
+            if (report.from == 0 || report.count == DURABILITY_DETAIL_REPORTED) break;
+            const auto match = reader.second.writers.find(writer);
+            if (match != reader.second.writers.end() && match->second &&
+                !reader.second.stores(writer))
+                std::copy(reader.first.begin(), reader.first.end(), report.readers[report.count++]);
         }
-        return found;
+        return report;
+    }
+
+    // Spares the readers that have acknowledged everything a resend. The writer may be deleted
+    // next, which would withdraw a report that is still on its way.
+    void report_delivery(fast_dds::DataWriter& writer, int64_t until) {
+        const detail::Id id = detail::id_of(writer.guid());
+        durability_detail_report report = report_of(id);
+        report.until = until;
+        const uint64_t question = report.count > 0 ? ask(writer, 1, &report) : 0;
+        for (int waits = 0; question != 0 && waits < DURABILITY_DETAIL_GRACE_MS &&
+                            best_answer(id, question) == DURABILITY_DETAIL_NO_ANSWER;
+             ++waits)
+            std::this_thread::sleep_for(std::chrono::milliseconds(1));
     }
 
     // When a reader goes away, wait_for_acknowledgments() succeeds just before the listener is
-    // called. Versions that cannot list the matches get time for that call: more after a long wait,
-    // which a dead daemon causes.
-    bool is_still_stored(const fast_dds::DataWriter& writer, std::chrono::duration<double> waited) {
+    // called. Versions that cannot list the matches need the daemon's answer. Without one they
+    // allow time for that call: more after a long wait, which a dead daemon causes.
+    static void await_readers(fast_dds::DataWriter& writer,
+                              detail::Seconds waited,
+                              Evidence& evidence) {
+        if (evidence.is_acknowledged)
+            return std::this_thread::sleep_for(std::chrono::milliseconds(1));
+        evidence.is_acknowledged = detail::is_ok(writer.wait_for_acknowledgments({0, 2000000}));
+        if (!evidence.is_acknowledged) return;
         std::vector<fast_rtps::InstanceHandle_t> matched;
-        if (!detail::is_ok(writer.get_matched_subscriptions(matched))) {
-            const double seconds = std::min(std::max(waited.count(), 0.02), 0.5);
-            std::this_thread::sleep_for(std::chrono::duration<double>(seconds));
-            return !storing_readers(writer).empty();
-        }
-        const std::set<detail::Id> storing = storing_readers(writer);
-        return std::any_of(
-            matched.begin(), matched.end(), [&](const fast_rtps::InstanceHandle_t& one) {
-                return storing.count(detail::id_of(one)) != 0;
-            });
+        if (!detail::is_ok(writer.get_matched_subscriptions(matched)))
+            evidence.trusted_from =
+                waited + detail::Seconds(std::min(std::max(waited.count(), 0.02), 0.5));
+        for (const auto& reader : matched)
+            evidence.matched.insert(detail::id_of(reader));
     }
 
+    Tally count_daemons(const detail::Id& writer,
+                        const Evidence& evidence,
+                        detail::Seconds waited) {
+        const std::lock_guard<std::mutex> lock(mutex_);
+        Tally tally;
+        for (const auto& text : answers_) {
+            if (answer_in(text.second, writer, evidence.question) == DURABILITY_DETAIL_COMPLETE)
+                ++tally.late;
+        }
+        detail::Id counted{};
+        for (const auto& reader : readers_) {
+            const auto match = reader.second.writers.find(writer);
+            if (match == reader.second.writers.end() || !match->second ||
+                !reader.second.stores(writer) || detail::has_same_prefix(counted, reader.first))
+                continue;
+            counted = reader.first;
+            ++tally.storing;
+            const std::vector<uint8_t>* const text =
+                evidence.question != 0 ? answers_of(reader.first) : nullptr;
+            const auto answer = text != nullptr ? answer_in(*text, writer, evidence.question)
+                                                : DURABILITY_DETAIL_NO_ANSWER;
+            const bool is_trusted = text == nullptr && evidence.trusted_from.count() > 0 &&
+                                    waited >= evidence.trusted_from;
+            if (answer >= DURABILITY_DETAIL_PARTIAL || is_trusted ||
+                evidence.matched.count(reader.first) != 0)
+                ++tally.present;
+            if (answer == DURABILITY_DETAIL_COMPLETE) --tally.late;
+        }
+        return tally;
+    }
+
+    // Null: the daemon of that reader answers no questions. It may have been replaced by an older
+    // release.
+    const std::vector<uint8_t>* answers_of(const detail::Id& reader) const {
+        for (const auto& daemon : daemons_) {
+            if (!daemon.second && detail::has_same_prefix(daemon.first, reader)) return nullptr;
+        }
+        for (const auto& text : answers_) {
+            if (durability_detail_is_from(text.second.data(), text.second.size(), reader.data()))
+                return &text.second;
+        }
+        return nullptr;
+    }
+
+    static durability_detail_answer answer_in(const std::vector<uint8_t>& text,
+                                              const detail::Id& endpoint,
+                                              uint64_t question) {
+        return durability_detail_answer_in(text.data(), text.size(), endpoint.data(), question);
+    }
+
+    durability_detail_answer best_answer(const detail::Id& endpoint, uint64_t question) {
+        const std::lock_guard<std::mutex> lock(mutex_);
+        durability_detail_answer best = DURABILITY_DETAIL_NO_ANSWER;
+        for (const auto& text : answers_)
+            best = std::max(best, answer_in(text.second, endpoint, question));
+        return best;
+    }
+
+    std::mutex qos_mutex_;  // Fast DDS calls the listener within set_qos()
     std::mutex mutex_;
     std::map<detail::Id, Reader> readers_;
+    std::map<detail::Id, std::vector<uint8_t>> answers_;  // the last message of each daemon
+    std::map<detail::Id, bool> daemons_;  // their participants, and whether they answer questions
+    // By writer: when it may have begun to write. 0: its first samples are stored.
+    std::map<detail::Id, int64_t> first_writes_;
 };
 
 // For one reader. Not thread-safe.

@@ -51,6 +51,7 @@ static void follow(dds_entity_t node, dds_entity_t topic, dds_qos_t* qos) {
     durability_filter filter;
     if (!durability_filter_init(&filter, 2 * max_orders))
         need(DDS_RETCODE_OUT_OF_RESOURCES, "filter");
+    need(durability_wait_for_history(reader, DDS_SECS(60)), "get the stored orders");
     while (!is_stopping) {
         void* sample = NULL;
         dds_sample_info_t info;

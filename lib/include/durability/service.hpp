@@ -42,6 +42,9 @@ struct ServiceOptions {
     // The service cannot go on and stops by itself; shutdown() is still to be called. On its thread
     // too.
     std::function<void(const Error&)> on_failure;
+    // Whether each event is also written to stderr, as the line of to_line(). A stderr that blocks
+    // stalls the service.
+    bool events_to_stderr{false};
 };
 
 // How a topic is served that serve() names. Where its writers differ, those that offer less than
@@ -104,6 +107,8 @@ class DurabilityService {
     static Result<DurabilityService> start();
     static Result<DurabilityService> start(ServiceOptions options);
     static Result<DurabilityService> start(Config config);
+    // The same as start(Config).
+    static Result<DurabilityService> start_with_config(Config config);
     // With a file as durabilityd --config, or its text; problems as load_config() gives them, in
     // the detail.
     static Result<DurabilityService> start_from_file(const std::string& file,

@@ -7,6 +7,7 @@
 #include "service/core/entity_ids.hpp"
 #include "service/core/event_log.hpp"
 #include "service/core/limit_book.hpp"
+#include "service/core/peer_sync.hpp"
 #include "service/core/served_groups.hpp"
 #include "service/core/timing.hpp"
 #include "service/core/topic_access.hpp"
@@ -46,6 +47,7 @@ struct Context {
     LimitBook limits{};
     TopicAccess access{};
     HistoryOrder history_order{};  // written by WriterMoves
+    PeerSync* peer_sync{&PeerSync::none()};
 
     void report(Event event, std::string_view subject, Now now) {
         limits.note(event);

@@ -29,6 +29,10 @@ class MissedSamples {
             return one.last.writer == source && one.last.number >= from;
         });
     }
+    // Another daemon has sent the sample, and so all that it retains before that.
+    void on_copy(const SampleId& id) {
+        std::erase_if(entries_, [&](const Entry& one) { return one.last == id; });
+    }
     [[nodiscard]] const std::deque<Entry>& all() const { return entries_; }
 
   private:

@@ -17,6 +17,10 @@ void AckGate::remove_writer(const Guid& writer) {
     delayed_.erase(writer);
 }
 
+void AckGate::end_first_delay(const Guid& writer) {
+    if (writers_.contains(writer)) writers_.at(writer).new_until = MonoTime::min();
+}
+
 MonoTime AckGate::opens_at(const Guid& writer) const {
     const auto known = writers_.find(writer);
     if (known == writers_.end()) return MonoTime::min();

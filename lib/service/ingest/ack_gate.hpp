@@ -27,6 +27,8 @@ class AckGate {
     // Also when the writer restarts its numbers: a delayed acknowledgement is dropped.
     void add_writer(const Guid& writer, MonoTime appeared);
     void remove_writer(const Guid& writer);
+    // The writer needs no time to discover its readers.
+    void end_first_delay(const Guid& writer);
 
     // --- delays: a writer may exit, or forget a sample, once it is acknowledged
 

@@ -45,7 +45,8 @@ Buffer type_hash_of(const EndpointQos& qos) {
 
 // A reader may match one writer of a topic and not another. So a writer whose type description or
 // offered QoS differs from the first writer's gets a group, and a replay writer, of its own.
-GroupKey Admission::key_for(const discovery::EndpointData& writer) const {
+GroupKey Admission::key_for(const discovery::EndpointData& writer,
+                            std::optional<bool> is_confined) const {
     GroupKey key = group_key(writer);
     key.protection = context_.access.protection_of(key.topic);
     const auto is_member = [&] {
@@ -63,7 +64,8 @@ GroupKey Admission::key_for(const discovery::EndpointData& writer) const {
         if (is_apart) key = std::move(apart);
     };
     // A recorded writer stays in its group, or its samples would be stored twice.
-    key.stays_on_host = discovery::location_of(spdp_, writer).is_confined && !is_member();
+    key.stays_on_host =
+        is_confined.value_or(discovery::location_of(spdp_, writer).is_confined) && !is_member();
     split_by(&GroupKey::type_hash, type_hash_of(writer.qos), [](const GroupMeta& meta) {
         return type_hash_of(meta.qos);
     });

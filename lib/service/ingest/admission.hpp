@@ -35,7 +35,9 @@ class Admission {
               const SourceTable& sources)
         : context_(context), spdp_(spdp), graph_(graph), sources_(sources) {}
 
-    [[nodiscard]] GroupKey key_for(const discovery::EndpointData& writer) const;
+    // `is_confined` is set for the writer of another daemon, whose own location does not tell.
+    [[nodiscard]] GroupKey key_for(const discovery::EndpointData& writer,
+                                   std::optional<bool> is_confined = {}) const;
     [[nodiscard]] Candidate judge(const discovery::EndpointData& writer) const;
     void refuse(const Candidate& writer);
     // Nothing: the writer was not refused.

@@ -61,6 +61,10 @@ bool DaemonCopies::is_sent_to_fleet(const std::string& topic) const {
     return matches_any_pattern(fleet_.send, topic);
 }
 
+bool DaemonCopies::is_fleet_topic(const std::string& topic) const {
+    return is_sent_to_fleet(topic) || matches_any_pattern(fleet_.receive, topic);
+}
+
 // The samples of a publisher that this daemon has missed still fill the gap in a topic it sends.
 bool DaemonCopies::admits(const std::string& topic, const Guid& source) const {
     return !matches_any_pattern(fleet_.receive, topic) &&

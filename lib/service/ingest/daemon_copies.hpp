@@ -24,6 +24,8 @@ class DaemonCopies {
     void set_fleet_topics(const FleetTopics& topics);
 
     [[nodiscard]] bool is_sent_to_fleet(const std::string& topic) const;
+    // Whether the fleet link sends or receives the topic, so that its state is this robot's own.
+    [[nodiscard]] bool is_fleet_topic(const std::string& topic) const;
     [[nodiscard]] bool admits(const std::string& topic, const Guid& source) const;
     // The daemon at `sender` has made the put of `source`, which replaces its earlier puts. The
     // samples of these must have been submitted to the store.

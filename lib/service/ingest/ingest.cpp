@@ -84,6 +84,8 @@ void Ingest::on_writer_found(const discovery::EndpointData& writer, Now now) {
 }
 
 void Ingest::on_writer_changed(const discovery::EndpointData& writer, Now now) {
+    // A replay writer keeps its group, and its samples may be on their way.
+    if (writers_.reads_daemon_writer(writer.guid)) return;
     ServedGroup* group = context_.groups.of_writer(writer.guid);
     if (group != nullptr && group->meta.key == admission_.key_for(writer)) {
         SourceWriter& source = group->writers.at(writer.guid);
@@ -189,7 +191,7 @@ std::optional<EndedWriter> Ingest::on_writer_lost(const discovery::WriterLost& l
     if (refused && refused->data.qos.durability != DurabilityKind::volatile_)
         publishers_.cover_ends().on_unrecorded_writer(group_key(refused->data).topic,
                                                       refused->location);
-    if (writers_.defer_end({lost.guid, end, last_heard})) return std::nullopt;
+    if (writers_.defer_end({lost.guid, end, last_heard}, now.mono)) return std::nullopt;
     const auto ended = writers_.remove(lost.guid, end, last_heard, now);
     if (ended) ++changes_;
     return ended;
@@ -218,6 +220,7 @@ std::vector<discovery::EndpointData> Ingest::admit_waiting(Now now) {
 
 // Other daemons send what they recorded while this one was away. Crash cover has no use for that.
 void Ingest::read_daemon(const discovery::EndpointData& replay_writer, Now now) {
+    if (writers_.reads_daemon_writer(replay_writer.guid)) return;
     const ServedGroup* const group = context_.groups.find(admission_.key_for(replay_writer));
     if (group == nullptr || group->state != ServedGroup::State::open ||
         !group->policy.is_shared_with_daemons)
@@ -382,6 +385,7 @@ void Ingest::on_room(const store::WriterRoom& room, Now now) {
         if (!room.is_there) recorder_.begin_again(room.group, room.writer);
         return;
     }
+    writers_.record_delayed(group->meta.key.topic);
     if (room.is_there) {
         if (!gate_.set_exhausted_limit(room.writer, {})) return;
         recorder_.begin_again(room.group, room.writer);
@@ -391,6 +395,7 @@ void Ingest::on_room(const store::WriterRoom& room, Now now) {
         participant_.receive_again(room.writer, previous(room.from), now.mono);
     }
     recorder_.rewind_set(group->writers.at(room.writer));
+    writers_.sets().add_writer(group->writers.at(room.writer).data);
     participant_.pause_writer(room.writer, gate_.is_paused(room.group, room.writer));
 }
 

@@ -31,8 +31,11 @@ std::string cure_of_limit(const std::string& limit) {
 
 ServeReason cause_and_cure(const Loss& loss) {
     const std::string samples = counted(loss.samples, "sample");
-    const std::string wait_for_match =
-        "let the writer wait for a match before its first write (PUBLICATION_MATCHED)";
+    const std::string cure_of_early_write =
+        "let the writer wait for the service (durabilityd-client(7)), or let it offer "
+        "TRANSIENT_LOCAL and run " +
+        cited(shell_command("sudo durabilityctl keep",
+                            ros_topic_of_dds(loss.topic).value_or(loss.topic)));
     switch (loss.cause) {
         case Loss::Cause::evicted:
             return {fmt::format("{} has evicted {}", option_of(loss.limit), samples),
@@ -44,10 +47,10 @@ ServeReason cause_and_cure(const Loss& loss) {
             return {fmt::format("a writer wrote {} before it had matched the daemon, and Cyclone "
                                 "DDS keeps nothing before a match",
                                 samples),
-                    wait_for_match};
+                    cure_of_early_write};
         case Loss::Cause::never_matched:
             return {"a writer ended before it had matched the daemon, so all that it wrote is lost",
-                    wait_for_match};
+                    cure_of_early_write};
         case Loss::Cause::short_history:
             return {fmt::format("a writer dropped {} that the daemon had not received", samples),
                     "make the writer RELIABLE, with a HISTORY as deep as the topic's contract"};

@@ -43,6 +43,12 @@ struct Loss {
     std::optional<MonoTime> noticed{};     // in this run
     std::string node{};                    // of the writer
     std::string topic{};
+    SequenceNumber first{1};  // no lost sample precedes it; not stored
+
+    // Whether another daemon may have received the samples.
+    [[nodiscard]] bool is_gap() const {
+        return cause != Cause::evicted && cause != Cause::rejected && writer != Guid{};
+    }
 };
 [[nodiscard]] ServeReason explain(const Loss& loss);
 

@@ -39,6 +39,7 @@ void merge_losses(Loss& loss, Loss earlier) {
     loss.lifetime = std::max(loss.lifetime, earlier.lifetime);
     loss.written_before = std::max(loss.written_before, earlier.written_before);
     loss.last = std::max(loss.last, earlier.last);
+    loss.first = std::min(loss.first, earlier.first);
     loss.may_return = false;
     if (loss.writer != earlier.writer) loss.writer = {};
     if (loss.node != earlier.node) loss.node.clear();
@@ -89,6 +90,9 @@ void LossTable::add(
         loss.instances[store::unkeyed_instance] = {values};
     }
     loss.writer = writer.source;
+    if (loss.cause != Loss::Cause::incomplete_set &&
+        std::cmp_less_equal(loss.samples, loss.last.value))
+        loss.first = {loss.last.value - static_cast<std::int64_t>(loss.samples) + 1};
     loss.node = sources_.of(writer.source).node;
     loss.lifetime = std::min(loss.lifetime, to_duration(writer.data.qos.lifespan));
     insert(group, std::move(loss), now);
@@ -121,9 +125,12 @@ void LossTable::insert(const ServedGroup& group, Loss loss, Now now) {
     entry.record.key = key;
     entry.record.storage = group.meta.storage;
     std::vector<Loss>& losses = entry.record.losses;
+    // Only a loss of a single writer can be filled.
+    const bool is_fetched = loss.is_gap() && context_.peer_sync->has_peers();
+    if (loss.is_gap()) context_.peer_sync->fetch(key.topic, now.mono);
     auto earlier = std::ranges::find_if(losses, [&](const Loss& one) {
         return one.cause == loss.cause && one.limit == loss.limit && !one.may_return &&
-               !loss.may_return && (one.writer == loss.writer || !has_parts(group));
+               !loss.may_return && (one.writer == loss.writer || !(is_fetched || has_parts(group)));
     });
     if (earlier == losses.end() && losses.size() >= most_separate_losses) earlier = losses.begin();
     // A steady loss must not wear the disk, so the stored count may be as little as half.
@@ -141,13 +148,32 @@ void LossTable::insert(const ServedGroup& group, Loss loss, Now now) {
     expiry_due_ = std::min(expiry_due_, after(now.mono, loss.lifetime));
     // A mere guess does not hide a certain loss.
     const auto place = loss.cause == Loss::Cause::never_matched ? losses.begin() : losses.end();
-    ServeReason reason = explain(*losses.insert(place, std::move(loss)));
+    const Loss& added = *losses.insert(place, std::move(loss));
     if (!is_steady || entry.has_saved_keys) save(entry);
+    if (!is_fetched) return report(added, now);
+    unreported_.try_emplace(key, now.mono);
+}
+
+void LossTable::report_unfilled(Now now) {
+    std::erase_if(unreported_, [&](const auto& entry) {
+        const auto& [key, since] = entry;
+        const Loss* const loss = find(key);
+        if (loss == nullptr) return true;
+        if (context_.peer_sync->is_fetching(key.topic,
+                                            std::min(now.mono, after(since, Timing::peer_silence))))
+            return false;
+        report(*loss, now);
+        return true;
+    });
+}
+
+void LossTable::report(const Loss& loss, Now now) {
+    ServeReason reason = explain(loss);
     context_.report(context_.domain_event(EventKind::TopicIncomplete,
-                                          {{"topic", key.topic},
+                                          {{"topic", loss.topic},
                                            {"reason", std::move(reason.text)},
                                            {"cure", std::move(reason.cure)}}),
-                    key.topic,
+                    loss.topic,
                     now);
 }
 
@@ -248,6 +274,24 @@ const Loss* LossTable::find(const GroupKey& key, const SampleId& last) const {
         if (loss.writer == last.writer && loss.last == last.number) return &loss;
     }
     return nullptr;
+}
+
+bool LossTable::concerns(const GroupKey& key, const Guid& source) const {
+    const auto found = groups_.find(key);
+    return found != groups_.end() &&
+           std::ranges::any_of(found->second.record.losses, [&](const Loss& loss) {
+               return loss.writer == source || loss.writer == Guid{};
+           });
+}
+
+std::vector<const Loss*> LossTable::of_topic(const std::string& topic) const {
+    std::vector<const Loss*> found;
+    for (const auto& [key, entry] : groups_) {
+        for (const Loss& loss : entry.record.losses) {
+            if (key.topic == topic) found.push_back(&loss);
+        }
+    }
+    return found;
 }
 
 const Loss* LossTable::find(const GroupKey& key) const {

@@ -45,6 +45,9 @@ class LossTable {
     void on_stored(const store::SamplesStored& stored);
     // Ends the losses whose samples would have expired.
     void expire(MonoTime now);
+    void end_if(const GroupKey& key, const std::function<bool(Loss&)>& has_ended);
+    // Reports the losses that other daemons could not fill.
+    void report_unfilled(Now now);
     // The group was purged or replaced.
     void clear(const GroupKey& key);
     // The operator accepts the topic's losses. Returns how many groups had any.
@@ -54,6 +57,9 @@ class LossTable {
 
     // The recorded loss of that sample, which a writer skips again for each run of the daemon.
     [[nodiscard]] const Loss* find(const GroupKey& key, const SampleId& last) const;
+    // Whether any of the group's lost samples may be of the source.
+    [[nodiscard]] bool concerns(const GroupKey& key, const Guid& source) const;
+    [[nodiscard]] std::vector<const Loss*> of_topic(const std::string& topic) const;
     // The latest loss. Null: the group lacks nothing.
     [[nodiscard]] const Loss* find(const GroupKey& key) const;
     [[nodiscard]] std::vector<std::pair<const GroupKey&, const Loss&>> all() const;
@@ -69,12 +75,13 @@ class LossTable {
     [[nodiscard]] bool count(const ServedGroup& group,
                              const store::SamplesStored::Sample& sample,
                              Loss& loss) const;
-    void end_if(const GroupKey& key, const std::function<bool(Loss&)>& has_ended);
+    void report(const Loss& loss, Now now);
     void save(Entry& entry, bool with_keys = false);
 
     Context& context_;
     const SourceTable& sources_;
     std::map<GroupKey, Entry> groups_;
+    std::map<GroupKey, MonoTime> unreported_;  // the groups whose report waits, and since when
     MonoTime expiry_due_{MonoTime::min()};
 };
 

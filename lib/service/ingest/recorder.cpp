@@ -61,6 +61,8 @@ void Recorder::take(ServedGroup& group,
                     SourceWriter& source,
                     rtps::ReceivedSample& sample,
                     Now now) {
+    if (sample.irrelevant && sample.number <= source.stored_at_match)
+        return pass(group.handle, sample);
     if (sample.irrelevant) return skip(group, source, sample, now);
     const SampleVerdict verdict =
         judge_sample(sample, source.source, group.meta.key, participant_.prefix());
@@ -127,7 +129,8 @@ void Recorder::skip(ServedGroup& group,
         // A table of depth 1 would not retain a replaced value, and neither would crash cover.
         const bool is_replaced = !loss && last > range.number && group.meta.contract.depth == 1 &&
                                  group.meta.contract.history == ContractHistory::keep_last;
-        if (range.lost && !is_replaced && !group.policy.is_cover())
+        if (range.lost && !is_replaced && !group.policy.is_cover() &&
+            !context_.peer_sync->has_peers())
             report_lost(group, range.writer, numbers, now);
     }
     Now noticed = now;
@@ -164,13 +167,18 @@ void Recorder::take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now n
     if (verdict.kind != SampleVerdict::Kind::store || source == sample.writer || has_restarted ||
         !copies_.admits(group.meta.key.topic, source))
         return batch_.mark(group.handle, sample.writer, sample.number);
-    const bool is_known = std::ranges::any_of(copied_, [&](const CopiedSource& one) {
+    auto known = std::ranges::find_if(copied_, [&](const CopiedSource& one) {
         return one.group == group.handle && one.source == source;
     });
-    if (!is_known) {
-        copied_.push_back({group.handle, source, sample.writer.prefix, now.mono});
+    if (known == copied_.end()) {
+        known = copied_.insert(known, {group.handle, source, sample.writer.prefix, now.mono});
         note_copy(group, source, sample.writer.prefix, now);
     }
+    const auto sends_it = [&](const auto& entry) {
+        return entry.second.source == source && entry.second.last_skipped < verdict.meta.id.number;
+    };
+    known->is_missed = known->is_missed || std::ranges::none_of(group.writers, sends_it);
+    group.missed.on_copy(verdict.meta.id);
     if (!group.has_writer_of(source))
         publishers_.on_sample(group, verdict.meta, sample.payload.view());
     batch_.add(group.handle,

@@ -40,6 +40,8 @@ class Recorder {
     void take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now now);
     // Drops the writer's incomplete coherent set, with an event.
     void abandon_set(ServedGroup& group, SourceWriter& source, std::string_view reason, Now now);
+    // The writer's set lacks the part of another writer, so it is dropped when it ends.
+    void break_set(SourceWriter& source) { sets_.on_missing(source.sets); }
     // Drops the set without an event, because the writer sends it again.
     void rewind_set(SourceWriter& source);
     // See store::AppendBatch::begin_again().

@@ -32,6 +32,9 @@ class StorageMarks {
     // The topics whose marks may have changed since the last call.
     [[nodiscard]] std::set<std::string> take_changed(MonoTime now);
 
+    [[nodiscard]] bool is_exception(const Guid& writer) const {
+        return exceptions_.contains(writer);
+    }
     [[nodiscard]] bool delays(const Guid& writer) const { return delays_.contains(writer); }
     // Returns the writers whose delay has ended. `is_informed`: its process has the present marks.
     using IsInformed = std::function<bool(const discovery::EndpointData& writer)>;

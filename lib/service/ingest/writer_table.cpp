@@ -40,6 +40,7 @@ SourceWriter& WriterTable::add(ServedGroup& group, const discovery::EndpointData
     participant_.unmatch_writer(writer.guid);
     SourceWriter& added = sources_.add_writer(
         group, writer, discovery::location_of(participant_.spdp(), writer), now.mono);
+    sets_.add_writer(writer);
     // The writer may already be sending to the reader of another group, or of an earlier run.
     if (group.state == ServedGroup::State::opening &&
         writer.qos.reliability == ReliabilityKind::reliable)
@@ -60,9 +61,18 @@ void WriterTable::drop_held_of_failed_groups() {
     }
 }
 
-bool WriterTable::defer_end(const ResumingWriters::End& end) {
+bool WriterTable::defer_end(const ResumingWriters::End& end, MonoTime now) {
     const ServedGroup* const group = context_.groups.of_writer(end.writer);
-    if (group == nullptr || !participant_.has_held_data(end.writer)) return false;
+    if (group == nullptr) return false;
+    const std::string& topic = group->meta.key.topic;
+    // The autodisposes must follow all of the writer's values, under the same numbers in each
+    // store.
+    if (context_.peer_sync->has_peers() && end.how == Publisher::End::exit &&
+        applies_autodispose(*group, group->writers.at(end.writer).data)) {
+        context_.peer_sync->fetch(topic, now);
+        delayed_.delay(topic, now);
+    }
+    if (!participant_.has_held_data(end.writer) && !delayed_.delays(topic)) return false;
     // The launch of a lost process without samples is forgotten, so its cover could never end.
     if (group->policy.is_cover() && end.how != Publisher::End::exit) return false;
     unmatched_.defer(end);
@@ -73,7 +83,9 @@ std::vector<EndedWriter> WriterTable::finish_deferred_ends(Now now) {
     std::vector<EndedWriter> writers;
     const auto deferred = unmatched_.deferred();  // remove() erases there
     for (const auto& [writer, end] : deferred) {
-        if (participant_.has_held_data(writer)) continue;
+        if (participant_.has_held_data(writer) ||
+            delayed_.delays(context_.groups.of_writer(writer)->meta.key.topic))
+            continue;
         if (const auto ended = remove(writer, end.how, end.last_heard, now))
             writers.push_back(*ended);
     }
@@ -114,14 +126,23 @@ void WriterTable::update_qos(const ServedGroup& group,
                              const SourceWriter& writer,
                              const Contract& contract) {
     if (group.state != ServedGroup::State::open) return;
+    review_first_delay(writer);
     parts_.recorder.submit();
     context_.commands.emplace_back(
         store::ResumeWriter{0, group.handle, writer.source, qos_of(group, writer, contract)});
 }
 
+// A writer that asks waits for its matched readers itself. Other daemons still need time to find
+// it.
+void WriterTable::review_first_delay(const SourceWriter& writer) {
+    if (discovery::question_of(writer.data) && !context_.peer_sync->has_peers())
+        parts_.gate.end_first_delay(writer.data.guid);
+}
+
 void WriterTable::attach(ServedGroup& group, SourceWriter& writer, Now now) {
     const Guid& guid = writer.data.guid;
     parts_.gate.add_writer(guid, writer.appeared);
+    review_first_delay(writer);
     const store::WriterQos qos = qos_of(group, writer, group.meta.contract);
     parts_.recorder.submit();
     const std::optional<GroupHandle> left = parts_.moves.bring_along(group, writer.source, qos);
@@ -164,6 +185,7 @@ const discovery::EndpointData* WriterTable::on_resumed(const store::WriterResume
     const bool is_same =
         !resumed.is_exact && sources_.of(writer.source).endpoint == writer.data.guid;
     const bool is_checked = writer.is_resumed && writer.source != writer.data.guid && !is_same;
+    writer.stored_at_match = is_checked ? SequenceNumber{} : resumed.writer.last_safe;
     if (is_checked) checks_.insert_or_assign(writer.data.guid, IncarnationCheck(resumed));
     match(
         group, writer, is_relayed || is_checked ? SequenceNumber{} : resumed.writer.last_safe, now);
@@ -179,6 +201,7 @@ void WriterTable::match(ServedGroup& group,
     writer.ingest_reader = parts_.readers.reader_for(group, writer.data);
     unmatched_.on_matched(writer.data.guid);
     writer.sets = WriterSets{last_safe};
+    sets_.add_writer(writer.data);
     rtps::MatchOptions options;
     options.resume_after = last_safe;
     participant_.match_writer(writer.ingest_reader, writer.data, options, now.mono);
@@ -187,14 +210,78 @@ void WriterTable::match(ServedGroup& group,
     parts_.readers.attach_echoes(writer.data, writer.ingest_reader);
 }
 
-void WriterTable::add_daemon_writer(const ServedGroup& group,
-                                    const discovery::EndpointData& writer,
-                                    Now now) {
-    if (!daemon_writers_.emplace(writer.guid, group.handle).second) return;
-    participant_.unmatch_writer(writer.guid);
+EntityId WriterTable::add_daemon_writer(const ServedGroup& group,
+                                        const discovery::EndpointData& writer,
+                                        Now now) {
     const EntityId reader = parts_.readers.reader_for(group, writer);
+    const auto [entry, is_new] = daemon_writers_.try_emplace(writer.guid);
+    if (std::exchange(entry->second, group.handle) == group.handle && !is_new) return reader;
+    participant_.unmatch_writer(writer.guid, true);
     participant_.match_writer(reader, writer, {}, now.mono);
     parts_.readers.attach_echoes(writer, reader);
+    return reader;
+}
+
+std::vector<const discovery::EndpointData*> WriterTable::daemon_writers_of(
+    const ServedGroup& group) const {
+    std::vector<const discovery::EndpointData*> found;
+    for (const Guid& guid : participant_.sedp().of_topic(group.meta.key.topic)) {
+        const auto read = daemon_writers_.find(guid);
+        if (read != daemon_writers_.end() && read->second == group.handle)
+            found.push_back(participant_.sedp().find_writer(guid));
+    }
+    return found;
+}
+
+// The copies may be the first samples of a writer that is matched here.
+void WriterTable::on_copied(const ServedGroup& group, const Guid& source, Now now) {
+    for (const auto& [guid, writer] : group.writers) {
+        if (writer.source == source && sources_.of(source).origin == Publisher::Origin::copied &&
+            !sources_.has_crashed(source))
+            parts_.publishers.on_alive(group, writer, describe(writer));
+    }
+    retire(group, source, now);
+}
+
+bool WriterTable::delay(const ServedGroup& group,
+                        SourceWriter& source,
+                        rtps::ReceivedSample& sample,
+                        Now now) {
+    const bool is_gap =
+        sample.irrelevant && !sample.too_large && sample.number > source.stored_at_match;
+    if (is_gap) source.last_skipped = sample.number;
+    PeerSync& peers = *context_.peer_sync;
+    const std::string& topic = group.meta.key.topic;
+    if (peers.has_peers() && group.policy.is_shared_with_daemons) {
+        // A value's later gaps are only what the writer itself has replaced.
+        const bool fetches = is_gap && (is_history(group) || !source.has_written);
+        if (fetches) peers.fetch(topic, now.mono);
+        const bool needs_order =
+            is_history(group) || group.meta.key.ownership == OwnershipKind::exclusive;
+        if ((fetches || (needs_order && !delayed_.delays(topic))) &&
+            peers.is_fetching(topic, now.mono))
+            delayed_.delay(topic, now.mono);
+    }
+    if (!delayed_.delays(topic)) return false;
+    delayed_.add(topic, std::move(sample), now);
+    return true;
+}
+
+void WriterTable::record(ServedGroup& group,
+                         SourceWriter& source,
+                         rtps::ReceivedSample& sample,
+                         Now now) {
+    if (!sample.irrelevant && !std::exchange(source.has_written, true))
+        parts_.publishers.on_first_write(group, source, describe(source), now.mono);
+    sets_.take(group, source, sample, now);
+}
+
+void WriterTable::record_delayed(const std::string& topic) {
+    for (auto& [sample, received] : delayed_.take(topic)) {
+        ServedGroup* const group = context_.groups.of_writer(sample.writer);
+        if (invariant(group != nullptr, "a writer leaves its group after its delayed samples"))
+            record(*group, group->writers.at(sample.writer), sample, received);
+    }
 }
 
 bool WriterTable::take_samples(Now now) {
@@ -212,9 +299,7 @@ bool WriterTable::take_samples(Now now) {
         if (source != nullptr) {
             group->has_data = true;
             if (!checks_.empty() && !is_unknown(*group, *source, sample, restarted)) continue;
-            if (!sample.irrelevant && !std::exchange(source->has_written, true))
-                parts_.publishers.on_first_write(*group, *source, describe(*source), now.mono);
-            parts_.recorder.take(*group, *source, sample, now);
+            if (!delay(*group, *source, sample, now)) record(*group, *source, sample, now);
         } else if (const auto daemon = daemon_writers_.find(sample.writer);
                    daemon != daemon_writers_.end()) {
             parts_.recorder.take_copy(*context_.groups.find(daemon->second), sample, now);
@@ -224,6 +309,9 @@ bool WriterTable::take_samples(Now now) {
         }
     }
     participant_.samples().clear();
+    for (const std::string& topic : delayed_.due(*context_.peer_sync, now.mono))
+        record_delayed(topic);
+    sets_.release(now.mono);
     for (const Guid& writer : restarted) {
         group = context_.groups.of_writer(writer);
         restart(*group, group->writers.at(writer), now);
@@ -265,7 +353,8 @@ bool WriterTable::is_unknown(ServedGroup& group,
     return true;
 }
 
-void WriterTable::on_answered(const Guid& writer) {
+void WriterTable::on_answered(const Guid& writer, MonoTime now) {
+    sets_.on_answered(writer, now);
     const ServedGroup* group = context_.groups.of_writer(writer);
     if (group == nullptr) return;
     const SourceWriter& source = group->writers.at(writer);
@@ -313,6 +402,8 @@ void WriterTable::detach(ServedGroup& group,
                          std::string_view reason,
                          Now now) {
     const Guid& guid = writer.data.guid;
+    record_delayed(group.meta.key.topic);
+    sets_.remove_writer(guid, false);
     parts_.recorder.abandon_set(group, writer, reason, now);
     if (!parts_.gate.exhausted_limit(guid).empty()) parts_.recorder.begin_again(group.handle, guid);
     parts_.gate.remove_writer(guid);
@@ -331,6 +422,7 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
         participant_.unmatch_writer(writer);
         return std::nullopt;
     }
+    record_delayed(group->meta.key.topic);
     SourceWriter& source = group->writers.at(writer);
     EndedWriter ended{group, writer, source.source, last_heard, end == Publisher::End::exit};
     const auto status = participant_.writer_status(writer);
@@ -355,6 +447,7 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
     const bool may_return = end != Publisher::End::exit || source.source != writer;
     participant_.unmatch_writer(writer, may_return);
     take_samples(now);
+    sets_.remove_writer(writer, !ended.has_exited);
     detach(*group, source, "the writer is gone", now);
     owners_.remove_writer(*group, source, ended.has_exited, now);
     std::set<Guid> sources = source.relayed.origins();
@@ -460,8 +553,9 @@ bool WriterTable::has_dropped_its_last(const SourceWriter& source) const {
 
 void WriterTable::on_numbering_restarted(const Guid& writer, Now now) {
     if (const auto daemon = daemon_writers_.extract(writer)) {
-        return add_daemon_writer(
+        add_daemon_writer(
             *context_.groups.find(daemon.mapped()), participant_.sedp().writers().at(writer), now);
+        return;
     }
     ServedGroup* group = context_.groups.of_writer(writer);
     if (group == nullptr || group->state != ServedGroup::State::open) return;
@@ -472,9 +566,10 @@ void WriterTable::on_numbering_restarted(const Guid& writer, Now now) {
 
 void WriterTable::forget_numbers(ServedGroup& group, SourceWriter& source) {
     const Guid& writer = source.data.guid;
+    record_delayed(group.meta.key.topic);
     parts_.recorder.submit();
     checks_.erase(writer);
-    source.last_unregister = {};
+    source.last_unregister = source.stored_at_match = source.last_skipped = {};
     group.missed.forget(source.source);
     parts_.losses.on_abandoned(group, source.source);
     source.has_restarted = true;
@@ -482,6 +577,7 @@ void WriterTable::forget_numbers(ServedGroup& group, SourceWriter& source) {
 }
 
 void WriterTable::restart(ServedGroup& group, SourceWriter& source, Now now) {
+    record_delayed(group.meta.key.topic);
     parts_.recorder.abandon_set(group, source, "the writer restarted its sequence numbers", now);
     participant_.unmatch_writer(source.data.guid, true);
     source.ingest_reader = entity::unknown;

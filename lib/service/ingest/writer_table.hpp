@@ -4,9 +4,11 @@
 #pragma once
 
 #include "service/ingest/ack_gate.hpp"
+#include "service/ingest/delayed_samples.hpp"
 #include "service/ingest/exited_writers.hpp"
 #include "service/ingest/incarnation_check.hpp"
 #include "service/ingest/owner_watch.hpp"
+#include "service/ingest/publisher_sets.hpp"
 #include "service/ingest/reader_table.hpp"
 #include "service/ingest/recorder.hpp"
 #include "service/ingest/resuming_writers.hpp"
@@ -49,13 +51,23 @@ class WriterTable {
     void attach(ServedGroup& group, SourceWriter& writer, Now now);
     // The writer that is matched now; null when there is none.
     const discovery::EndpointData* on_resumed(const store::WriterResumed& resumed, Now now);
-    // Reads the replay writer of another daemon, as any late reader does.
-    void add_daemon_writer(const ServedGroup& group,
-                           const discovery::EndpointData& writer,
-                           Now now);
+    // Reads the replay writer of another daemon, as any late reader does. Returns that reader.
+    EntityId add_daemon_writer(const ServedGroup& group,
+                               const discovery::EndpointData& writer,
+                               Now now);
+    [[nodiscard]] std::vector<const discovery::EndpointData*> daemon_writers_of(
+        const ServedGroup& group) const;
+    [[nodiscard]] bool reads_daemon_writer(const Guid& writer) const {
+        return daemon_writers_.contains(writer);
+    }
+    // Another daemon's samples of the source were submitted to the store.
+    void on_copied(const ServedGroup& group, const Guid& source, Now now);
+    // See DelayedSamples.
+    [[nodiscard]] bool delays(const std::string& topic) const { return delayed_.delays(topic); }
+    void record_delayed(const std::string& topic);
     // Tells the store the writer's QoS again, under `contract`.
     void update_qos(const ServedGroup& group, const SourceWriter& writer, const Contract& contract);
-    void on_answered(const Guid& writer);
+    void on_answered(const Guid& writer, MonoTime now);
     // The writer's node or location has changed.
     void on_described(const Guid& writer);
     // The writer's port is closed. Its lease runs on. Nothing: the writer is not recorded.
@@ -64,8 +76,8 @@ class WriterTable {
                                       Publisher::End end,
                                       MonoTime last_heard,
                                       Now now);
-    // True: samples of the lost writer wait for the store's answer, and so does its end.
-    bool defer_end(const ResumingWriters::End& end);
+    // True: samples of the lost writer wait for the store or a fetch, and so does its end.
+    bool defer_end(const ResumingWriters::End& end, MonoTime now);
     // See ResumingWriters::cancel_end().
     bool cancel_end(const Guid& writer) { return unmatched_.cancel_end(writer); }
     [[nodiscard]] bool has_deferred_end(const Guid& writer) const {
@@ -100,9 +112,17 @@ class WriterTable {
     // Forgets the writers that no group knows, such as those of memory topics after a reboot.
     void forget_unknown();
 
+    [[nodiscard]] PublisherSets& sets() { return sets_; }
     [[nodiscard]] OwnerWatch& owners() { return owners_; }
 
   private:
+    // True: the sample waits for a fetch from other daemons.
+    [[nodiscard]] bool delay(const ServedGroup& group,
+                             SourceWriter& source,
+                             rtps::ReceivedSample& sample,
+                             Now now);
+    void record(ServedGroup& group, SourceWriter& source, rtps::ReceivedSample& sample, Now now);
+    void review_first_delay(const SourceWriter& writer);
     void hold_data(const SourceWriter& writer);
     void match(ServedGroup& group, SourceWriter& writer, SequenceNumber last_safe, Now now);
     void detach(ServedGroup& group, SourceWriter& writer, std::string_view reason, Now now);
@@ -136,6 +156,8 @@ class WriterTable {
     std::unordered_map<std::uint64_t, Guid> resuming_;  // by ticket
     ResumingWriters unmatched_;
     ExitedWriters exited_;
+    DelayedSamples delayed_;
+    PublisherSets sets_{context_, participant_, parts_.recorder, delayed_};
     std::map<Guid, GroupHandle> daemon_writers_;
     std::map<Guid, IncarnationCheck> checks_;  // by writer
 };

@@ -17,6 +17,7 @@ constexpr std::string_view role_key = discovery::own_role_property;
 constexpr std::string_view priority_key = "durabilityd.priority";
 constexpr std::string_view host_key = "durabilityd.host";
 constexpr std::string_view run_key = "durabilityd.run";
+constexpr std::string_view protocol_key = "durabilityd.protocol";
 constexpr std::string_view yields_key = "durabilityd.yields_to";
 constexpr std::string_view knows_key = "durabilityd.knows";
 constexpr std::string_view takes_key = "durabilityd.takes";
@@ -119,6 +120,8 @@ discovery::Properties to_properties(const ServiceAnnouncement& announcement) {
     result.emplace_back(priority_key, std::to_string(announcement.priority));
     if (!announcement.host.empty()) result.emplace_back(host_key, announcement.host);
     result.emplace_back(run_key, std::to_string(announcement.run));
+    if (announcement.protocol > 0)
+        result.emplace_back(protocol_key, std::to_string(announcement.protocol));
     std::string yields;
     for (const GuidPrefix& prefix : announcement.yields_to)
         yields += (yields.empty() ? "" : " ") + to_string(prefix);
@@ -141,6 +144,8 @@ std::optional<ServiceAnnouncement> service_announcement(
             result.priority = std::min(parse_number(value), greatest_priority);
         } else if (name == run_key) {
             result.run = parse_number(value);
+        } else if (name == protocol_key) {
+            result.protocol = parse_number(value);
         } else if (name == host_key) {
             result.host = value.substr(0, longest_host);
         } else if (name == yields_key) {

@@ -62,6 +62,8 @@ struct ServiceAnnouncement {
     // Participants whose late readers it serves although it yields: the better daemon did not know
     // them.
     ParticipantMarks takes{};
+    // From 1 on, the daemon answers the questions of applications and of other daemons.
+    std::uint64_t protocol{0};
     friend bool operator==(const ServiceAnnouncement&, const ServiceAnnouncement&) = default;
 };
 // Notice is taken of so many others, those that go first: beyond, readers may be served twice.

@@ -101,11 +101,13 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
     const Reordering& order = reader.settling.round_doubts().order;
     const bool may_be_outdated = may_send_outdated(scope);
     const bool is_resend = reader.request.is_resend_only;
+    const bool is_requested = reader.has_request(RequestProgress::Phase::open);
     const bool has_lacks = !reader.settling.doubts().lacks.empty();
 
     // Every round waits for the reader, and for the writers that the daemon knows.
     Circumstances result = reader_readiness(scope);
-    result.answers_until = reader.settling.answers_until(scope, may_be_outdated || !order.empty());
+    result.answers_until =
+        reader.settling.answers_until(scope, may_be_outdated || is_requested || !order.empty());
     result.returning_until = known_writers_until(scope);
     if (is_resend && !has_lacks && order.is_ruled_out(samples_taken)) return result;
 

@@ -40,6 +40,8 @@ void Delivery::enter(LateReader& reader, State state, std::string_view reason) {
     reader.request = {};
     reader.round = {};
     reader.settling.end_round();
+    if (reader.asked)
+        reader.asked->end_round(reader.is_daemon() || !reader.settling.has_open_window());
 }
 
 std::vector<DeliveryAction> Delivery::take_actions() {
@@ -197,6 +199,7 @@ void Delivery::update_reader(const LateReader& announced, MonoTime now) {
         }
     }
     reader.location = announced.location;
+    reader.only_on_request = announced.only_on_request;
     // A daemon that restarts within its lease has missed at most the samples of that time.
     if (announced.is_daemon() && reader.wants_history() &&
         std::exchange(reader.daemon_run, announced.daemon_run) != announced.daemon_run)
@@ -209,6 +212,42 @@ bool Delivery::on_known_by(const Guid& reader, bool has_matched) {
     const bool was_waiting = !std::exchange(late.knows_us, true) || late.types_may_differ;
     if (has_matched) late.types_may_differ = false;
     return was_waiting && !late.types_may_differ;
+}
+
+bool Delivery::on_request(const Guid& reader, const HistoryRequest& request) {
+    LateReader& late = readers_.at(reader);
+    if (late.asked && late.asked->request.ticket == request.ticket) return false;
+    late.asked = RequestProgress{request};
+    const bool is_refused = !late.wants_history() || !late.cure.empty();
+    if (is_refused || late.data.qos.reliability != ReliabilityKind::reliable ||
+        late.data.disable_positive_acks) {
+        late.asked->phase = RequestProgress::Phase::served;
+        late.asked->is_unable = true;
+        return false;
+    }
+    // Each daemon serves a reader that asks, so that the first answer counts.
+    late.reason.clear();
+    late.left_until = MonoTime::min();
+    return true;
+}
+
+HistoryAnswer Delivery::answer_for(const Guid& reader) const {
+    const LateReader& late = readers_.at(reader);
+    if (!late.asked || late.asked->phase != RequestProgress::Phase::served)
+        return HistoryAnswer::pending;
+    if (late.asked->is_unable) return HistoryAnswer::unable;
+    // The newest values may still have to be repeated.
+    const bool is_final = late.state == State::done && late.settling.doubts().order.sent.empty();
+    return is_final ? HistoryAnswer::complete : HistoryAnswer::pending;
+}
+
+bool Delivery::is_unable(const LateReader& reader) const {
+    if (reader.decision.count(Verdict::live_writer) > 0) return true;
+    const auto is_volatile = [](const auto& entry) { return !entry.second.wants_history(); };
+    const bool needs_siblings = reader.shares_position() && !reader.decision.owed.empty() &&
+                                (reader.request.is_resend_only || !reader.asks_for_history());
+    return (reader.request.spares_sibling && reader.decision.count(Verdict::superseded) > 0) ||
+           (needs_siblings && std::ranges::any_of(readers_, is_volatile));
 }
 
 void Delivery::on_delivered(const Guid& reader, MonoTime now) {
@@ -384,6 +423,7 @@ void Delivery::on_saved(std::uint64_t ticket, MonoTime now) {
 void Delivery::on_read(const Guid& reader, std::size_t superseded, MonoTime now) {
     LateReader& late = readers_.at(reader);
     late.note_superseded(superseded);
+    if (late.asked && superseded > 0) late.asked->has_evicted = true;
     if (now < late.progress_due) return;
     late.progress_due = after(now, Timing::progress);
     save_progress();

@@ -38,6 +38,9 @@ class Delivery {
     // the reader has sent an ACKNACK. False: that is no news.
     bool on_known_by(const Guid& reader, bool has_matched);
     void on_delivered(const Guid& reader, MonoTime now);
+    // False: the request was known.
+    bool on_request(const Guid& reader, const HistoryRequest& request);
+    [[nodiscard]] HistoryAnswer answer_for(const Guid& reader) const;
     // For news that concerns the reader with all groups of its topic.
     [[nodiscard]] Settling& settling(const Guid& reader) { return readers_.at(reader).settling; }
     // False: nothing was waiting for the answer.
@@ -107,6 +110,9 @@ class Delivery {
     // Keeps in the reader's record what the next run has to resolve. True: the record has changed.
     bool record_doubts(const LateReader& reader, MonoTime now);
     void begin_waiting(LateReader& reader, MonoTime now);
+
+    // Whether the round that was just decided may leave the reader without some of its history.
+    [[nodiscard]] bool is_unable(const LateReader& reader) const;
 
     // delivery_step.cpp: from waiting to done
     [[nodiscard]] MonoTime monitor(LateReader& reader, MonoTime now);

@@ -59,13 +59,19 @@ MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
     if (!reader.is_open() || (reader.state != State::monitoring && reader.state != State::sending))
         return MonoTime::max();
     Decision& decision = reader.decision;
+    const bool is_requested = reader.has_request(RequestProgress::Phase::open);
+    if (is_requested && reader.state == State::monitoring) {
+        reader.orphaned = {};
+        enter(reader, State::waiting, resend_on_request);
+        return MonoTime::max();
+    }
     // The next round need not wait for a window, unless only the tail can make up for a writer's
     // end: beside other readers of the process, or for a router's samples.
     const Doubts& doubts = reader.settling.doubts();
     const auto is_relayed = [](const auto& share) { return !share.second.relayed.empty(); };
     const bool gives_way = (readers_.size() == 1 || !reader.shares_position()) &&
                            std::ranges::none_of(reader.round.input().shares, is_relayed) &&
-                           !(doubts.lacks.empty() && doubts.order.sent.empty());
+                           (is_requested || !doubts.lacks.empty() || !doubts.order.sent.empty());
     std::erase_if(decision.promised, [&](const auto& entry) {
         const Pair* const sender = reader.settling.sender_of(entry.first);
         if (sender == nullptr) {
@@ -121,10 +127,12 @@ void Delivery::reopen(LateReader& reader, MonoTime now) {
     const bool checks_order =
         !doubts.order.empty() &&
         std::ranges::none_of(facts_.competing_groups(group_, reader), is_sending);
-    if (!is_released && doubts.lacks.empty() && !checks_order) return;
+    const bool is_requested = reader.has_request(RequestProgress::Phase::open);
+    if (!is_released && !is_requested && doubts.lacks.empty() && !checks_order) return;
     if (decider_for(group_, reader).has_windows() && is_sibling_in_round(reader, readers_)) return;
     progress_.of(key_, guid).come(0);
-    const std::string_view reason = doubts.lacks.empty() ? resend_after_reordering : doubts.reason;
+    std::string_view reason = doubts.lacks.empty() ? resend_after_reordering : doubts.reason;
+    if (is_requested) reason = resend_on_request;
     enter(reader, State::waiting, is_released ? "withheld samples are served now" : reason);
     begin_waiting(reader, now);
     // A writer that does not answer may be behind a failed link, together with the reader.
@@ -139,7 +147,7 @@ void Delivery::reopen(LateReader& reader, MonoTime now) {
 bool Delivery::is_left_to_other(LateReader& reader, MonoTime now) {
     const Covered* known = progress_.find(key_, reader.data.guid);
     // Each daemon may have samples that another one lacks.
-    if (reader.is_daemon() || (known != nullptr && known->is_begun)) return false;
+    if (reader.is_daemon() || reader.asked || (known != nullptr && known->is_begun)) return false;
     // Nor can another daemon correct the order of what this one has sent with another group.
     if (!reader.settling.round_doubts().order.sent.empty()) return false;
     const Precedence precedence = facts_.precedence(group_, reader, now);
@@ -171,6 +179,12 @@ Circumstances Delivery::circumstances(const LateReader& reader, MonoTime now) co
     Circumstances result =
         circumstances_of(scope(reader, now), context_.groups.samples_taken(reader.data.topic));
     result.history_ends = is_present(reader);
+    // Other daemons must not wait for each other, and they have nothing of a confined group.
+    if (!reader.is_daemon() && group_.policy.is_shared_with_daemons &&
+        !group_.meta.key.stays_on_host &&
+        context_.peer_sync->is_fetching(
+            reader.data.topic, std::min(now, after(reader.waiting_since, Timing::peer_silence))))
+        result.catch_up_until = after(now, Timing::probe_answer);
     return result;
 }
 
@@ -236,6 +250,11 @@ MonoTime Delivery::start_ready(Now now) {
 void Delivery::start_deciding(LateReader& reader, MonoTime now) {
     Covered& progress = progress_.of(key_, reader.data.guid);
     progress.begin();
+    if (reader.asked && reader.asked->phase == RequestProgress::Phase::open) {
+        reader.asked->phase = RequestProgress::Phase::in_round;
+        reader.resend_reason = resend_on_request;
+        if (std::exchange(reader.asked->request.has_restarted, false)) progress.acknowledged = {};
+    }
     reader.rule = decider_for(group_, reader).ordering(group_, reader);
     if (!reader.request.is_resend_only)
         reader.request.released.merge(std::exchange(reader.withheld, {}));
@@ -277,6 +296,8 @@ void Delivery::continue_search(Now now) {
 void Delivery::end_deciding(LateReader& reader, Now now) {
     Decision& decision = reader.decision;
     reader.has_decided = true;
+    if (reader.asked && reader.asked->phase == RequestProgress::Phase::in_round)
+        reader.asked->is_unable = is_unable(reader);
     reader.withheld.merge(decision.withheld);
     const bool is_large = decision.promised_octets > small_history;
     for (const auto& [source, arrivals] : decision.promised)

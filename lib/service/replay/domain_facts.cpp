@@ -155,8 +155,10 @@ LateReader DomainFacts::describe(const ServedGroup& group,
     late.data = reader;
     late.location = discovery::location_of(spdp, reader);
     if (const auto daemon = service_of(from_.replay, prefix);
-        daemon && daemon->role == ServiceRole::ingest)
+        daemon && daemon->role == ServiceRole::ingest) {
         late.daemon_run = daemon->run;
+        late.only_on_request = daemon->protocol > 0;
+    }
     // A best-effort reader never says that it matches.
     late.types_may_differ = reader.qos.reliability == ReliabilityKind::reliable &&
                             discovery::may_match(group.replay, reader);
@@ -190,7 +192,9 @@ bool DomainFacts::is_being_discovered(const GuidPrefix& peer) const {
 // The readers that were served before the other daemon's samples arrived, about when it came back.
 // After a partition also those on this host, which did not hear the writer either.
 bool DomainFacts::may_lack(const LateReader& reader, const CopiedSource& copied) const {
-    if (!reader.wants_history() || reader.is_daemon() || reader.was_served_before()) return false;
+    if (!reader.wants_history() || reader.is_daemon()) return false;
+    if (discovery::ignores_older_values(reader.data)) return true;
+    if (reader.was_served_before()) return false;
     const discovery::RemoteParticipant* daemon = from_.replay.spdp().find(copied.daemon);
     return (daemon != nullptr && after(reader.appeared, Timing::rediscovery) >= daemon->found) ||
            (from_.peers.had_lost(copied.daemon) && reader.location.is_local);

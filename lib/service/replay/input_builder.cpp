@@ -144,6 +144,23 @@ void add_answers(const ReaderScope& scope, RoundInput& input) {
     }
 }
 
+// A reader that asks lacks whatever it has neither acknowledged nor named, and no sample can harm
+// it. Crash cover still serves only for a crashed writer.
+void add_request(const LateReader& reader, RoundInput& input) {
+    input.is_requested = reader.has_request(RequestProgress::Phase::in_round) && !input.is_cover;
+    if (!input.is_requested && !reader.only_on_request) return;
+    input.reader.missing = {};
+    input.reader.released.clear();
+    input.reader.doubts.lacks.clear();
+    if (!input.is_requested || !reader.asked) return;
+    input.reader.missing.add(ArrivalRange{1, store::max_arrival - 1});
+    input.reader.held = reader.asked->request.held;
+    input.is_resend_only = false;
+    input.gaps = {.evicts = input.gaps.evicts};
+    for (auto& [source, share] : input.shares)
+        share = {.fence = share.fence, .held = share.held};
+}
+
 }  // namespace
 
 RoundInput build_round_input(const ReaderScope& scope,
@@ -157,7 +174,8 @@ RoundInput build_round_input(const ReaderScope& scope,
                                 .released = reader.request.released,
                                 .doubts = reader.settling.round_doubts(),
                                 .has_other_input = reader.has_decided ||
-                                                   reader.was_served_before() || groups.size() > 1},
+                                                   reader.was_served_before() || groups.size() > 1,
+                                .receipts = reader.settling.receipts()},
                      .gaps = scope.decider().gaps(scope),
                      .backlog = scope.progress.backlog(),
                      .samples_taken = samples_taken,
@@ -173,6 +191,7 @@ RoundInput build_round_input(const ReaderScope& scope,
     add_writers(scope, scope.group, input);
     add_answers(scope, input);
     add_unheard(scope, input);
+    add_request(reader, input);
     return input;
 }
 

@@ -4,6 +4,7 @@
 #include "base/time.hpp"
 #include "discovery/endpoint_data.hpp"
 #include "discovery/location.hpp"
+#include "service/replay/history_request.hpp"
 #include "service/replay/round/decision.hpp"
 #include "service/replay/settling.hpp"
 #include "service/replay/waiting.hpp"
@@ -54,6 +55,8 @@ struct LateReader {
     discovery::EndpointData data;
     discovery::Location location;
     std::optional<std::uint64_t> daemon_run;  // set for the ingest reader of another daemon
+    bool only_on_request{false};              // that daemon fetches what it lacks
+    std::optional<RequestProgress> asked;     // the last request for the whole history
     Entry entry{Entry::late};
     MonoTime appeared{};
     MonoTime created{};           // by the timestamp of its announcement
@@ -95,6 +98,9 @@ struct LateReader {
     MonoTime progress_due{MonoTime::max()};
 
     [[nodiscard]] bool is_daemon() const { return daemon_run.has_value(); }
+    [[nodiscard]] bool has_request(RequestProgress::Phase phase) const {
+        return asked && asked->phase == phase;
+    }
     [[nodiscard]] bool wants_history() const {
         return data.qos.durability != DurabilityKind::volatile_ && !has_other_type;
     }

@@ -42,12 +42,24 @@ store::ListedSample listed_of(const store::ReadSample& sample, std::uint64_t ins
 bool is_about_to_send(const LateReader& reader) {
     using State = LateReader::State;
     // A mere order check sends only newest values, which may come last.
-    const bool only_repeats =
-        reader.request.is_resend_only && reader.settling.doubts().lacks.empty();
+    const bool only_repeats = reader.request.is_resend_only &&
+                              reader.settling.doubts().lacks.empty() &&
+                              !reader.has_request(RequestProgress::Phase::open);
     if (reader.state == State::waiting)
         return !reader.types_may_differ && reader.reason.empty() && !only_repeats;
     return reader.state == State::deciding || reader.state == State::decided ||
            reader.state == State::recording;
+}
+
+// Whether the sample is a disposed row of a table, which a live writer would never show as alive.
+bool is_disposed_value(const store::ReadSample& sample,
+                       const LateReader& reader,
+                       const ServedGroup& group) {
+    if (!sample.disposed_by || !sample.retained || reader.is_daemon() || is_history(group) ||
+        sample.meta.coherent_set)
+        return false;
+    const WriterState& disposer = reader.round.writer(*sample.disposed_by);
+    return !disposer.is_foreign && !disposer.is_withheld;
 }
 
 // Whether the reader may have had the sample, from the daemon or from its writer.
@@ -164,6 +176,7 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
     std::vector<rtps::ReplaySample> samples;
     samples.reserve(read.samples.size());
     std::size_t superseded = 0;
+    std::size_t hidden = 0;
     const ServedGroup& group = delivery->group();
     const std::vector<Settling*> told = receivers_of(*delivery, reader);
     for (store::ReadSample& sample : read.samples) {
@@ -171,6 +184,15 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
             reader.round.is_write_dispose(
                 listed_of(sample, store::instance_number(group.meta.key.keyed, sample.meta.key))))
             sample.meta.lifecycle = Lifecycle::dispose;
+        // Fast DDS cannot take a value together with its dispose, so it gets only the dispose.
+        const bool is_hidden = is_disposed_value(sample, reader, group);
+        if (is_hidden && reader.data.vendor != vendor::eclipse) {
+            samples.emplace_back().arrival = sample.arrival;
+            samples.back().available = false;
+            ++hidden;
+            continue;
+        }
+        if (is_hidden) sample.meta.lifecycle = Lifecycle::dispose;
         const SampleForm form{sample.meta.key && facts_.sends_key_hashes(sample.meta.id.writer),
                               to_fastdds_3,
                               drops_repeats && may_be_repeat(sample, reader, group)};
@@ -179,7 +201,7 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
         replay.available = replay.available && screen({*delivery, reader, told}, sample, replay);
         if (!replay.available) ++superseded;
     }
-    delivery->group().replayed += samples.size() - superseded;
+    delivery->group().replayed += samples.size() - superseded - hidden;
     participant_.provide_payloads(request.writer, request.reader, std::move(samples), now);
     delivery->on_read(request.reader, superseded, now);
 }
@@ -240,6 +262,7 @@ void PayloadFetcher::on_live(const LiveSample& live, MonoTime now) {
             const OrderingRule& rule = reader.rule;
             const bool is_concerned =
                 reader.state != LateReader::State::done && rule.drops_older() &&
+                !reader.round.input().is_requested &&
                 (live.group == &group || deliveries_.find(live.group->replay.guid.entity, guid)) &&
                 !facts_.writer_state(*live.group, live.id.writer, reader).is_foreign;
             if (!is_concerned) continue;

@@ -1,5 +1,8 @@
 #include "service/replay/replay.hpp"
 
+#include "discovery/client_marks.hpp"
+#include "service/replay/writer_history.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -109,6 +112,7 @@ void Replay::on_writer_answered(const Guid& writer, SequenceRange held, Now now)
 
 void Replay::on_writer_ended(const EndedWriter& ended, Now now) {
     probe_readers(*ended.group, now);
+    if (ended.group->authors.contains(ended.source)) tell_daemons(*ended.group);
     for (Delivery* delivery : deliveries_.wake_topic(ended.group->meta.key.topic))
         delivery->on_writer_ended(ended, now.mono);
 }
@@ -119,6 +123,7 @@ void Replay::on_writer_unconfined(const Guid& source, Now now) {
 }
 
 void Replay::on_put(const ServedGroup& group, std::span<const Guid> sources, bool is_new) {
+    if (is_new) tell_daemons(group);
     for (Delivery* delivery : deliveries_.of_group(group)) {
         delivery->on_put(sources, is_new);
         deliveries_.wake(*delivery);
@@ -147,6 +152,43 @@ void Replay::offer_copies() {
         }
         return true;
     });
+}
+
+void Replay::tell_daemons(const ServedGroup& group) {
+    if (group.policy.is_shared_with_daemons)
+        context_.peer_sync->announce_change(group.meta.key.topic);
+}
+
+// --- applications and other daemons
+
+HistoryAnswer Replay::request_history(EntityId writer,
+                                      const Guid& reader,
+                                      const HistoryRequest& request) {
+    Delivery& delivery = *deliveries_.find(writer, reader);
+    if (delivery.on_request(reader, request)) deliveries_.wake(delivery);
+    return delivery.answer_for(reader);
+}
+
+void Replay::on_delivery_report(const discovery::EndpointData& writer, SequenceNumber received) {
+    const ServedGroup* const group = context_.groups.of_writer(writer.guid);
+    if (group == nullptr) return;
+    const discovery::DeliveryReport report = discovery::delivery_report_of(writer);
+    for (const Guid& guid : report.readers) {
+        Delivery* const delivery = deliveries_.find(group->replay.guid.entity, guid);
+        if (delivery == nullptr) continue;
+        // A reader also acknowledges what it skips, and what the writer's depth has dropped.
+        const LateReader& reader = delivery->readers().at(guid);
+        if (reader.data.qos.reliability != ReliabilityKind::reliable ||
+            reader.data.disable_positive_acks || !reader.asks_for_history() ||
+            (depth_of(writer) && !reader.rule.drops_older()))
+            continue;
+        delivery->settling(guid).on_receipt(
+            group->writers.at(writer.guid).source,
+            {report.from,
+             report.until,
+             received,
+             discovery::understands_operations(reader.data.vendor, writer.vendor)});
+    }
 }
 
 // --- the store

@@ -53,6 +53,15 @@ class Replay {
     // A type, another daemon or a returning writer that readers may wait for has changed.
     void wake_waiting() { deliveries_.wake_active(); }
 
+    // --- from applications and other daemons
+
+    // To be called again until the answer is no longer pending. The two endpoints must be matched.
+    [[nodiscard]] HistoryAnswer request_history(EntityId writer,
+                                                const Guid& reader,
+                                                const HistoryRequest& request);
+    // See discovery::DeliveryReport. The daemon has the writer's samples up to `received`.
+    void on_delivery_report(const discovery::EndpointData& writer, SequenceNumber received);
+
     // --- from the store
     void on_committed(const store::Committed& committed, Now now);
     void on_listed(const store::SamplesListed& listed, Now now);
@@ -67,6 +76,7 @@ class Replay {
     void on_stop(MonoTime now);
 
     [[nodiscard]] const DeliveryTable& deliveries() const { return deliveries_; }
+    [[nodiscard]] Reachability& reachability() { return reachability_; }
     [[nodiscard]] DomainFacts& facts() { return facts_; }
     [[nodiscard]] ReaderProgress& progress() { return progress_; }
     [[nodiscard]] const ReaderProgress& progress() const { return progress_; }
@@ -80,6 +90,8 @@ class Replay {
     void tick_probes(Now now);
     void tick_host_polls(MonoTime now);
     void offer_copies();
+    // No writer will send the other daemons what they have missed of the group.
+    void tell_daemons(const ServedGroup& group);
 
     // replay_visibility.cpp
     [[nodiscard]] bool should_hide(const ServedGroup& group) const;

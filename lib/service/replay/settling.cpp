@@ -444,6 +444,9 @@ void Settling::drop_obsolete(const ReaderScope& scope) {
     std::erase_if(autodisposing_, [&](const auto& one) {
         return !authors.contains(one.first) && !pairs_.contains(one.first);
     });
+    if (doubts_.lacks.empty())
+        std::erase_if(receipts_,
+                      [&](const auto& one) { return !scope.group.has_writer_of(one.first); });
     std::erase_if(disposed_, [this](const Guid& one) { return !autodisposing_.contains(one); });
     std::erase_if(doubts_.order.competing,
                   [&](const Guid& source) { return !can_compete(scope, source); });
@@ -478,10 +481,10 @@ MonoTime Settling::next_deadline(const Timing& timing) const {
     return due;
 }
 
-bool Settling::is_settled() const {
-    return doubts_.empty() && std::ranges::none_of(pairs_, [](const auto& one) {
-               return one.second.is_active() && one.second.answer() != Pair::Answer::none;
-           });
+bool Settling::has_open_window() const {
+    return std::ranges::any_of(pairs_, [](const auto& one) {
+        return one.second.is_active() && one.second.answer() != Pair::Answer::none;
+    });
 }
 
 const Pair* Settling::sender_of(const Guid& source) const {

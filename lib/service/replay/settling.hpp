@@ -42,6 +42,7 @@ class Settling {
         doubts_.lacks.clear();
         if (doubts_.order.sent.empty()) doubts_ = {};
     }
+    void on_receipt(const Guid& source, const Receipt& receipt) { receipts_[source] = receipt; }
     void on_frame_sent(const std::string& frame, const Guid& source) { frames_[frame] = source; }
 
     // --- rounds
@@ -67,6 +68,7 @@ class Settling {
     [[nodiscard]] const Doubts& doubts() const { return doubts_; }
     [[nodiscard]] const Doubts& round_doubts() const { return round_doubts_; }
     [[nodiscard]] const std::map<Guid, Pair>& pairs() const { return pairs_; }
+    [[nodiscard]] const std::map<Guid, Receipt>& receipts() const { return receipts_; }
     [[nodiscard]] const UnheardWriters& unheard() const { return unheard_; }
     // Whether the writer appeared after the daemon's last values, and has shown no earlier sample.
     [[nodiscard]] bool is_after_replay(const SourceWriter& writer) const {
@@ -75,8 +77,9 @@ class Settling {
     // Whether any group of the topic had served the reader before this match.
     [[nodiscard]] bool has_record() const { return has_record_; }
     [[nodiscard]] bool is_reader_silent() const { return silent_since_ != MonoTime::max(); }
+    [[nodiscard]] bool has_open_window() const;
     // Whether no window is open and no doubt is left.
-    [[nodiscard]] bool is_settled() const;
+    [[nodiscard]] bool is_settled() const { return doubts_.empty() && !has_open_window(); }
     // For the status: what the reader may lack although no doubt was raised. Empty: nothing.
     [[nodiscard]] std::string_view assumption() const { return assumption_; }
     // The pair of a writer that sends the source's samples. Null: the daemon sends them.
@@ -105,6 +108,7 @@ class Settling {
     std::map<Guid, Pair> pairs_;  // by writer; an ended one stays until the end of the round
     Doubts doubts_;
     Doubts round_doubts_;
+    std::map<Guid, Receipt> receipts_;  // by source
     std::string_view assumption_;
     std::vector<DeliveryAction> probes_;
     std::map<std::string, Guid> frames_;

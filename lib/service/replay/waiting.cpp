@@ -10,7 +10,7 @@ constexpr MonoTime over = MonoTime::min();
 constexpr MonoTime open = MonoTime::max();
 
 // All there is to wait for, in the order in which it is named.
-std::array<Waiting, 11> reasons_to_wait(const Circumstances& reader) {
+std::array<Waiting, 12> reasons_to_wait(const Circumstances& reader) {
     const bool unknown = !reader.knows_us;
     return {{{Wait::type, reader.type_is_asked_for ? open : over},
              {Wait::agreement, unknown && reader.types_may_differ ? open : over},
@@ -18,6 +18,7 @@ std::array<Waiting, 11> reasons_to_wait(const Circumstances& reader) {
               unknown && !reader.types_may_differ ? reader.announcement_until : over},
              {Wait::other_service, reader.other_service_until},
              {Wait::publisher, reader.publisher_until},
+             {Wait::catch_up, reader.catch_up_until},
              {Wait::company, reader.company_until},
              {Wait::returning_writers, reader.returning_until},
              {Wait::live_writers, reader.answers_until},
@@ -36,7 +37,7 @@ Waiting must_wait(const Circumstances& reader, MonoTime now) {
 }
 
 std::string_view name(Wait wait) {
-    constexpr std::array<std::string_view, 13> names{
+    constexpr std::array<std::string_view, 14> names{
         "",
         "the daemon is requesting the topic's type description",
         "the reader's process has not yet confirmed that the types match",
@@ -49,7 +50,8 @@ std::string_view name(Wait wait) {
         "the daemon is reading the history from the store",
         "live writers send the history; the daemon steps in if one of them ends now",
         "a process of the publisher's launch has not yet answered",
-        "a live publisher has no map yet, so the stored one waits for up to 10 s"};
+        "a live publisher has no map yet, so the stored one waits for up to 10 s",
+        "the daemon is fetching samples from another daemon"};
     return names.at(static_cast<std::size_t>(wait));
 }
 

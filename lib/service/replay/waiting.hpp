@@ -24,6 +24,7 @@ enum class Wait : std::uint8_t {
     promised,           // live writers send everything, unless one ends first
     launch,             // crash cover: whether a process of the publisher's launch is left
     first_map,          // a live publisher of a map has no value yet
+    catch_up,           // the daemon is fetching samples from another one
 };
 
 [[nodiscard]] std::string_view name(Wait wait);
@@ -43,6 +44,7 @@ struct Circumstances {
     // When the reader counts as knowing the replay writer without evidence.
     MonoTime announcement_until{MonoTime::max()};
     MonoTime first_map_until{MonoTime::min()};
+    MonoTime catch_up_until{MonoTime::min()};
 };
 struct Waiting {
     Wait reason{Wait::nothing};

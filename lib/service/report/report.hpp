@@ -25,6 +25,7 @@ class PeerServices;
 class DiscoveryServers;
 class SourceTable;
 class Replay;
+class Replication;
 class RosGraph;
 class SecuredPeers;
 class StallMonitor;
@@ -53,6 +54,7 @@ struct DomainView {
     const CoverJudge& cover;
     const DomainFacts& facts;
     const LaunchTable& launches;
+    const Replication& replication;
 };
 
 // The domain at one time, with the figures that the store gave.

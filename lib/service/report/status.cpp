@@ -4,6 +4,7 @@
 #include "service/ingest/ingest.hpp"
 #include "service/peers/discovery_servers.hpp"
 #include "service/replay/replay.hpp"
+#include "service/replication/replication.hpp"
 #include "service/report/forecast.hpp"
 #include "service/report/holds.hpp"
 #include "service/report/report.hpp"
@@ -472,6 +473,7 @@ DomainStatus domain_status(const DomainSnapshot& domain) {
         result.missed_names.push_back(std::move(text));
     result.addresses = addresses(domain);
     result.discovery_servers = domain.servers.status();
+    result.other_daemons = domain.replication.status(domain.now.mono);
     result.host = domain.options.host_name;
     result.map_versions = store.map_versions;
     for (MapVersion& map : result.map_versions)

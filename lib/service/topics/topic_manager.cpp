@@ -179,6 +179,10 @@ void TopicManager::on_group_opened(const store::GroupOpened& opened, Now now) {
             absent_due_ = after(now.mono, context_.config.network_lease);
         if (group->meta.key.ownership == OwnershipKind::exclusive) owners_due_ = now.mono;
         replay_.open(*group, now);
+        if (group->writers.empty()) {
+            for (const auto* writer : ingest_.writers().daemon_writers_of(*group))
+                note_copied_type(*group, *writer, now);
+        }
         types_.on_group_opened(*group, now);
         // Readers that waited for the first writer can describe a key that the writer does not.
         const discovery::Sedp& sedp = replay_participant_.sedp();
@@ -314,6 +318,13 @@ void TopicManager::note_writer_type(const discovery::EndpointData& writer, Now n
     if (group == nullptr || group->state != ServedGroup::State::open) return;
     types_.on_writer_found(*group, writer, now);
     announce_settled(now);
+}
+
+void TopicManager::note_copied_type(ServedGroup& group,
+                                    const discovery::EndpointData& writer,
+                                    Now now) {
+    if (group.types.state == GroupType::State::untold && !types::described_type(group.meta))
+        types_.on_writer_found(group, writer, now);
 }
 
 void TopicManager::note_reader_type(const discovery::EndpointData& reader, Now now) {

@@ -45,6 +45,8 @@ class TopicManager {
     // --- types: a group is announced once its type is known or no longer awaited
     void describe_type(const std::string& topic, TypeGiven given);
     void note_writer_type(const discovery::EndpointData& writer, Now now);
+    // The replay writer of another daemon describes the type of the group that copies it.
+    void note_copied_type(ServedGroup& group, const discovery::EndpointData& writer, Now now);
     void note_reader_type(const discovery::EndpointData& reader, Now now);
     void on_writers_admitted(const std::vector<discovery::EndpointData>& writers, Now now);
     void announce_settled(Now now);

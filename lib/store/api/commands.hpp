@@ -12,6 +12,7 @@
 #include "model/group.hpp"
 #include "model/history_order.hpp"
 #include "model/sample.hpp"
+#include "model/source_numbers.hpp"
 #include "model/topic_history.hpp"
 #include "model/transfer.hpp"
 #include "store/api/key_finder.hpp"
@@ -179,6 +180,7 @@ struct ListSamples {
     WallTime now{};  // for ListedSample::is_expired
     // Up to this many samples may share an entry: see ListedSample::run.
     std::uint32_t max_run{1};
+    bool lists_numbers{false};  // see SamplesListed::numbers
 };
 // Payloads of the given samples, or of the first of them: as many as fit into max_octets, but one
 // at least.
@@ -579,6 +581,7 @@ struct SamplesListed {
     Arrival last_arrival{0};  // the greatest arrival number given out so far, retained or not
     // The writers of this run whose samples another writer's may have replaced in the store.
     std::map<Guid, ReplacedInstances> overwritten{};
+    SourceNumbers numbers{};  // that are stored or once were, if the command asks for them
 };
 struct ReadSample {
     Arrival arrival{0};
@@ -590,6 +593,8 @@ struct ReadSample {
     // key; empty when there is none.
     ByteView sibling;
     PayloadKind sibling_kind{PayloadKind::none};
+    // Of the only value of an instance: the writer that has disposed the instance since.
+    std::optional<Guid> disposed_by{};
 };
 struct SamplesRead {
     std::uint64_t ticket{0};

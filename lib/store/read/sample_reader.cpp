@@ -95,6 +95,18 @@ InstanceKey with_tag(const GroupTable& groups, const Group& own, const InstanceK
     return key;
 }
 
+std::optional<Guid> disposer_of(const SegmentTable& segments,
+                                const Group& group,
+                                const Wanted& value) {
+    const SampleIndex& index = *value.index;
+    const SampleIndex::InstanceId id = value.entry.instance;
+    if (id == SampleIndex::none || !holds_value(value.entry.flags) || index.values_of(id) != 1)
+        return std::nullopt;
+    const SampleIndex::Entry* const dispose = index.dispose_of(id);
+    if (dispose == nullptr || dispose->arrival <= value.entry.arrival) return std::nullopt;
+    return group.writers[segments[dispose->log].writer].guid;
+}
+
 std::vector<Wanted> find_wanted(const Group& group, const ReadSamples& command) {
     std::vector<Wanted> wanted;
     wanted.reserve(command.arrivals.size());
@@ -143,6 +155,8 @@ SamplesListed SampleReader::list(const ListSamples& command) {
     for (const SourceWriter& writer : group.writers) {
         if (writer.in_use && !writer.replaced.empty())
             answer.overwritten.emplace(writer.guid, writer.replaced);
+        if (command.lists_numbers && writer.in_use && !writer.known.ranges().empty())
+            answer.numbers.ranges.emplace(writer.guid, writer.known.ranges());
     }
     std::unordered_map<std::uint64_t, Holders> holders;  // of instances with operations
     for (const auto& history : group.histories) {
@@ -209,6 +223,10 @@ SamplesRead SampleReader::read(const ReadSamples& command, Out& out) {
             last_large_ = answer.samples.front();
             last_large_bytes_ = answer.bytes;
         }
+    }
+    if (group.meta.key.keyed && group.meta.contract.history == ContractHistory::keep_last) {
+        for (const Wanted& one : wanted)
+            answer.samples[one.result].disposed_by = disposer_of(segments_, group, one);
     }
     return answer;
 }

@@ -93,6 +93,13 @@ bool Arbiter::is_overtaken(const Candidate& sample) const {
     const SampleIndex& index = group_.histories[writer.history]->index;
     const SampleIndex::Instance* const instance = retained_instance(index, sample.key);
     if (instance == nullptr) return false;
+    // A log takes a late value behind the others, unless that would revive its instance.
+    const auto is_plain_value = [](const SampleIndex::Entry& entry) {
+        return (entry.flags & sample_flag::lifecycle_mask) == 0;
+    };
+    if (!keeps_last(sample) && is_plain_value(*sample.entry) &&
+        is_plain_value(index.at(instance->newest)))
+        return false;
     for (auto at = instance->oldest; at != SampleIndex::none; at = index.at(at).next) {
         const SampleIndex::Entry& stored = index.at(at);
         if (logs_[stored.log]->writer == sample.writer && stored.number >= sample.entry->number)

@@ -4,6 +4,7 @@
 
 #include "durability/cyclonedds.h"
 
+#include <atomic>
 #include <memory>
 #include <vector>
 
@@ -46,14 +47,41 @@ class CycloneClient {
         const peers_Keyed sample{id, number, {size, size, payload.data(), false}};
         dds_write(service_.writer, &sample);
     }
-    std::string wait(bool until_stored, std::chrono::nanoseconds timeout) {
-        const auto call = until_stored ? durability_wait_until_stored : durability_wait_for_service;
-        const dds_return_t result = call(&service_, timeout.count());
+    std::string wait(bool until_stored, std::size_t daemons, std::chrono::nanoseconds timeout) {
+        const dds_return_t result =
+            until_stored ? durability_wait_until_stored_by(&service_, daemons, timeout.count())
+                         : durability_wait_for_service(&service_, timeout.count());
         if (result == DDS_RETCODE_TIMEOUT) return "timeout";
         if (result == DDS_RETCODE_PRECONDITION_NOT_MET) return "interrupted";
         if (result == DDS_RETCODE_BAD_PARAMETER) return "bad_writer";
         return result == DDS_RETCODE_OK ? "ok" : dds_strretcode(result);
     }
+    [[nodiscard]] std::string wait_for_history(std::chrono::nanoseconds timeout) const {
+        const dds_return_t result = durability_wait_for_history(reader_, timeout.count());
+        if (result == DDS_RETCODE_TIMEOUT) return "timeout";
+        if (result == DDS_RETCODE_UNSUPPORTED) return "unsupported";
+        if (result == DDS_RETCODE_PRECONDITION_NOT_MET) return "unavailable";
+        if (result == DDS_RETCODE_BAD_PARAMETER) return "bad_reader";
+        return result == DDS_RETCODE_OK ? "ok" : dds_strretcode(result);
+    }
+
+    bool obey_own(const std::string& command, std::string& result) {
+        if (command == "heard") result = std::to_string(heard_);
+        if (command != "listen") return command == "heard";
+        const auto take_all = [](dds_entity_t entity, void* heard) {
+            ++*static_cast<std::atomic<int>*>(heard);
+            dds_sample_info_t info;
+            for (void* loan = nullptr; dds_take(entity, &loan, &info, 1, 1) == 1; loan = nullptr)
+                dds_return_loan(entity, &loan, 1);
+        };
+        dds_listener_t* const listener = dds_create_listener(&heard_);
+        const bool is_data = client::argument<std::string>() == "data";
+        (is_data ? dds_lset_data_available : dds_lset_data_on_readers)(listener, take_all);
+        dds_set_listener(node_, listener);
+        dds_delete_listener(listener);
+        return true;
+    }
+
     std::string take() {
         std::string taken;
         dds_sample_info_t info;
@@ -76,6 +104,7 @@ class CycloneClient {
         return qos;
     }
 
+    std::atomic<int> heard_{0};
     dds_entity_t node_{};
     dds_entity_t topic_{};
     dds_entity_t reader_{};

@@ -85,12 +85,19 @@ class FastClient {
         Row row{id, number, std::vector<std::uint8_t>(size)};
         writer_->write(&row);
     }
-    std::string wait(bool until_stored, std::chrono::milliseconds timeout) {
+    std::string wait(bool until_stored, std::size_t daemons, std::chrono::milliseconds timeout) {
         constexpr std::array names{"ok", "timeout", "interrupted", "bad_writer"};
-        const auto result = until_stored ? service_.wait_until_stored(writer_, timeout)
+        const auto result = until_stored ? service_.wait_until_stored(writer_, timeout, daemons)
                                          : service_.wait_for_service(writer_, timeout);
         return names.at(static_cast<std::size_t>(result));
     }
+    std::string wait_for_history(std::chrono::milliseconds timeout) {
+        constexpr std::array names{"ok", "timeout", "unsupported", "unavailable", "bad_reader"};
+        return names.at(static_cast<std::size_t>(service_.wait_for_history(reader_, timeout)));
+    }
+
+    static bool obey_own(const std::string& /*command*/, std::string& /*result*/) { return false; }
+
     std::string take() {
         std::string taken;
         dds::SampleInfo info;

@@ -5,6 +5,10 @@
 //   matched         the number of the writer's readers
 //   write ID SIZE   values are numbered from 1
 //   service MS, stored MS   the two waits: ok, timeout, interrupted or bad_writer
+//   copies MS       the second wait, for two daemons
+//   history MS      the reader's wait: ok, timeout, unsupported, unavailable or bad_reader
+//   listen KIND     Cyclone DDS: a participant's listener for `data` or `readers` takes everything
+//   heard           how often that was called
 //   take            "ID:NUMBER:VERDICT " for each value, and "gone " for a sample without data
 #pragma once
 
@@ -51,12 +55,15 @@ int obey(int argc, char** argv) {
         } else if (command == "write") {
             const auto id = argument<std::uint32_t>();
             application.write(id, ++number, argument<std::uint32_t>());
-        } else if (command == "service" || command == "stored") {
-            result =
-                application.wait(command == "stored", std::chrono::milliseconds{argument<int>()});
+        } else if (command == "service" || command == "stored" || command == "copies") {
+            const std::size_t daemons = command == "copies" ? 2 : 1;
+            result = application.wait(
+                command != "service", daemons, std::chrono::milliseconds{argument<int>()});
+        } else if (command == "history") {
+            result = application.wait_for_history(std::chrono::milliseconds{argument<int>()});
         } else if (command == "take") {
             result = application.take();
-        } else {
+        } else if (!application.obey_own(command, result)) {
             return 2;
         }
         std::cout << "= " << result << '\n' << std::flush;

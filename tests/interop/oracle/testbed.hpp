@@ -15,6 +15,8 @@ class Testbed {
     Testbed();
 
     [[nodiscard]] World& world() const { return loopback_ ? *loopback_ : first_->world(); }
+    // For a daemon on the second of two hosts.
+    [[nodiscard]] World& second_world() const { return second_->world(); }
     [[nodiscard]] std::unique_ptr<test::Process> publisher(const oracle::Endpoint& endpoint,
                                                            const Words& options) const;
     [[nodiscard]] std::unique_ptr<test::Process> subscriber(const oracle::Endpoint& endpoint,

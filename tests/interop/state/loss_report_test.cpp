@@ -41,7 +41,7 @@ TEST_CASE("what a Cyclone DDS writer writes before its first match is named as l
         publish(world,
                 Vendor::cyclone,
                 persistent_table() + Words{"--wait-matched", "0", "--ops", "w1 w2 w3"});
-    check_loss_is_named(world, {"3 samples", "wait for a match"});
+    check_loss_is_named(world, {"3 samples", "durabilityd-client(7)", "TRANSIENT_LOCAL"});
     CHECK(kept_samples(world, "table") == 0);
     world.stop_daemon();
 }

@@ -19,12 +19,16 @@ using oracle::Vendor;
 
 class Generator {
   public:
-    explicit Generator(std::uint64_t seed) : random_(seed) {
+    Generator(std::uint64_t seed, bool has_two_daemons) : random_(seed) {
         story_.plot = static_cast<Plot>(seed % plot_count);
         story_.scenario.seed = seed;
         if (one_in(2)) only_vendor_ = any_vendor();
         has_second_host_ = one_in(2);
         cyclone_durability_ = one_in(3) ? Durability::transient : Durability::persistent;
+        story_.has_two_daemons = has_two_daemons;
+        if (!has_two_daemons) return;
+        story_.copies = one_in(2) ? 2 : 1;
+        next_daemon_ = one_in(2) ? 1 : 0;
     }
 
     Story generate() && {
@@ -45,7 +49,8 @@ class Generator {
                 rolling_restart();
                 break;
         }
-        if (one_in(3)) restart_daemon();
+        if (one_in(3) || story_.has_two_daemons) restart_daemon();
+        if (story_.has_two_daemons) restart_daemon();
         pause(500ms);
         start_reader(any_vendor());
         return std::move(story_);
@@ -140,16 +145,22 @@ class Generator {
     }
 
     void restart_daemon(const std::function<void()>& meanwhile = [] {}) {
-        add(one_in(2) ? Action::stop_daemon : Action::kill_daemon);
+        // Two daemons go down in turn, and only when the other one has caught up.
+        const std::size_t daemon = next_daemon_;
+        if (story_.has_two_daemons)
+            add(Action::sync_daemon, std::exchange(next_daemon_, 1 - daemon));
+        add(one_in(2) ? Action::stop_daemon : Action::kill_daemon, daemon);
+        if (story_.has_two_daemons && !one_in(3))
+            add(one_in(2) ? Action::reboot_host : Action::replace_host, daemon);
         meanwhile();
         pause(one_in(3) ? 1'500ms : 200ms);
-        add(Action::start_daemon);
+        add(Action::start_daemon, daemon);
     }
 
     // The work happens alone, while a reader starts, or during or just before a restart.
     void disturb(const std::function<void()>& work) {
         pause(300ms);
-        const int choice = between(1, 10);
+        const int choice = between(1, story_.has_two_daemons ? 5 : 10);
         if (choice == 1) {
             return restart_daemon([&] {
                 if (one_in(3)) start_reader();
@@ -166,6 +177,7 @@ class Generator {
     // A running writer performs the script, and has it stored.
     void update(std::size_t writer, const Script& script) {
         disturb([&] {
+            if (story_.has_two_daemons) add(Action::find_service, writer);
             script(writer);
             add(Action::store, writer);
         });
@@ -293,6 +305,7 @@ class Generator {
     // A replay has strength 0, so only the primary itself can take instances from a live standby.
     void take_over(std::size_t primary) {
         add(Action::meet_readers, primary);
+        if (story_.has_two_daemons) add(Action::find_service, primary);
         write_keys(1, topic().keys)(primary);
         add(Action::store, primary);
         add(Action::await_writer, primary);
@@ -349,6 +362,7 @@ class Generator {
     std::chrono::milliseconds pause_{0};  // before the next step
     std::optional<Vendor> only_vendor_;
     bool has_second_host_{false};
+    std::size_t next_daemon_{0};
     Durability cyclone_durability_{};
     std::set<int> raised_;                    // the alarms that can be cleared
     std::set<std::size_t> fast_dds_readers_;  // that are running
@@ -356,8 +370,8 @@ class Generator {
 
 }  // namespace
 
-Story generate(std::uint64_t seed) {
-    return Generator(seed).generate();
+Story generate(std::uint64_t seed, bool has_two_daemons) {
+    return Generator(seed, has_two_daemons).generate();
 }
 
 }  // namespace stories

@@ -64,6 +64,15 @@ class Judge {
                 break;
             case Action::start_reader:
                 running_readers_[step.subject] = at;
+                stored_before_[step.subject] = stored_;
+                break;
+            case Action::store:
+                submitted_[step.subject] = written_.size();
+                break;
+            case Action::await_writer:
+                for (std::size_t one = 0; one < submitted_[step.subject]; ++one) {
+                    if (story_.scenario.operations[one].writer == step.subject) stored_.insert(one);
+                }
                 break;
             case Action::exit_reader:
                 running_readers_.erase(step.subject);
@@ -71,7 +80,7 @@ class Judge {
             case Action::stop_daemon:
             case Action::kill_daemon:
             case Action::start_daemon:
-                is_daemon_up_ = step.action == Action::start_daemon;
+                is_daemon_up_ = step.action == Action::start_daemon || story_.has_two_daemons;
                 break;
             default:
                 break;
@@ -102,7 +111,16 @@ class Judge {
 
     void judge_reader(std::size_t reader) {
         Holdings holdings;
-        for (const Taken& taken : observation_.readers[reader])
+        const std::span<const Taken> all = observation_.readers[reader];
+        const auto history = observation_.histories.find(reader);
+        const bool has_asked = history != observation_.histories.end();
+        const std::size_t at_answer = has_asked ? history->second.value_or(0) : 0;
+        for (const Taken& taken : all.first(at_answer))
+            apply(reader, taken, holdings);
+        if (has_asked && history->second) judge_answer(reader, holdings);
+        if (has_asked && !history->second)
+            report(Flaw::program_failed, fmt::format("r{} still waits for its history", reader));
+        for (const Taken& taken : all.subspan(at_answer))
             apply(reader, taken, holdings);
         auto& [seen, table] = holdings;
         if (!running_readers_.contains(reader)) return;
@@ -110,6 +128,33 @@ class Judge {
         for (const auto& [key, last] : last_) {
             if (!is_owed(reader, last)) continue;
             judge_key(reader, last, table.contains(key) ? std::optional(table[key]) : std::nullopt);
+        }
+    }
+
+    // Whether that operation, a later one or the end of their writers may have disposed the key.
+    [[nodiscard]] bool may_be_disposed(std::size_t since) const {
+        const auto& operations = story_.scenario.operations;
+        return std::ranges::any_of(
+            std::span(operations).first(written_.size()).subspan(since),
+            [&](const oracle::Operation& one) {
+                const oracle::Writer& writer = story_.scenario.writers[one.writer];
+                return one.key == operations[since].key &&
+                       (one.change != oracle::Change::write ||
+                        (writer.autodispose && writer.vendor == oracle::Vendor::cyclone &&
+                         ends_.contains(one.writer)));
+            });
+    }
+
+    // The reader must have what its writers were told was stored before it started, or something
+    // newer.
+    void judge_answer(std::size_t reader, const Holdings& holdings) {
+        for (const std::size_t stored : stored_before_.at(reader)) {
+            const auto held = holdings.table.find(story_.scenario.operations[stored].key);
+            const bool is_current =
+                held == holdings.table.end() ? may_be_disposed(stored) : held->second >= stored;
+            if (!(story_.is_log() ? holdings.seen.contains(stored) : is_current))
+                report(Flaw::early_answer,
+                       fmt::format("r{} was answered without #{}", reader, stored));
         }
     }
 
@@ -150,7 +195,7 @@ class Judge {
     void judge_status(const Status& status) {
         if (status.topic_states.empty()) report(Flaw::false_status, "the topic is not listed");
         for (const std::string& state : status.topic_states) {
-            if (state != "ok" && state != "gone")
+            if (state != "ok" && state != "gone" && !(state == "left" && story_.has_two_daemons))
                 report(Flaw::false_status, "the topic is " + state);
         }
         for (const auto& [guid, states] : status.reader_states) {
@@ -174,6 +219,10 @@ class Judge {
     std::map<int, std::size_t> last_;                     // the last operation on each key
     std::map<std::size_t, std::size_t> running_readers_;  // with the step of their start
     std::map<std::size_t, End> ends_;                     // by writer
+    // By writer: the number of operations before its last wait.
+    std::map<std::size_t, std::size_t> submitted_;
+    std::set<std::size_t> stored_;
+    std::map<std::size_t, std::set<std::size_t>> stored_before_;  // the start of each reader
     std::size_t started_writers_{0};
     bool is_daemon_up_{true};
     Findings findings_;
@@ -193,8 +242,12 @@ std::set<Flaw> flaws_of(const Findings& findings) {
 }
 
 std::string describe(const Findings& findings) {
-    constexpr std::array names{
-        "lost sample", "duplicate", "wrong state", "false status", "a program failed"};
+    constexpr std::array names{"lost sample",
+                               "duplicate",
+                               "wrong state",
+                               "false status",
+                               "a program failed",
+                               "early answer"};
     std::string lines;
     for (const auto& [flaw, text] : findings)
         lines += fmt::format("{}: {}\n", names.at(static_cast<std::size_t>(flaw)), text);

@@ -32,6 +32,9 @@ struct Observation {
     std::size_t steps{0};                     // how many have been played
     std::vector<std::vector<Taken>> readers;  // those that have been started
     std::optional<Status> status;
+    // By reader: how many samples it had when its wait for the history succeeded. Nothing: it
+    // waits.
+    std::map<std::size_t, std::optional<std::size_t>> histories{};
 };
 
 enum class Flaw : std::uint8_t {
@@ -39,7 +42,8 @@ enum class Flaw : std::uint8_t {
     duplicate,
     wrong_state,
     false_status,
-    program_failed
+    program_failed,
+    early_answer
 };
 
 struct Finding {

@@ -102,6 +102,20 @@ TEST_CASE("story judge: a log has each sample once, and the status says so", "[j
         CHECK(flaws(story, all, status) == Flaws{Flaw::false_status});
 }
 
+TEST_CASE("story judge: a reader has what was stored when it is answered", "[judge]") {
+    for (const Plot plot : {Plot::order_log, Plot::alarms}) {
+        const Story story = short_story(plot, {{start_reader}});
+        std::vector taken{value(0), value(1)};
+        if (story.is_log()) taken.insert(taken.end(), {value(2), value(3)});
+        const auto answered_after = [&](std::optional<std::size_t> samples) {
+            return flaws_of(judge(story, {story.steps.size(), {taken}, {}, {{0, samples}}}));
+        };
+        CHECK(answered_after(taken.size()).empty());
+        CHECK(answered_after(taken.size() - 1) == Flaws{Flaw::early_answer});
+        CHECK(answered_after(std::nullopt) == Flaws{Flaw::program_failed});
+    }
+}
+
 TEST_CASE("story judge: faults of real programs are found", "[judge]") {
     if (const std::string reason = interop::no_harm::no_hosts(); !reason.empty())
         return test::skip_test(reason);

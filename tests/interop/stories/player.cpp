@@ -30,13 +30,28 @@ std::set<std::string> events_in(const std::string& log) {
     return events;
 }
 
+void empty_folder(const std::filesystem::path& folder) {
+    for (const auto& entry : std::filesystem::directory_iterator(folder))
+        std::filesystem::remove_all(entry);
+}
+
+// See Observation::histories.
+std::optional<std::size_t> samples_at_answer(const test::Process& reader) {
+    const Words lines = reader.lines();
+    const auto answer = std::ranges::find(lines, "HISTORY");
+    if (answer == lines.end()) return std::nullopt;
+    return std::count_if(
+        lines.begin(), answer, [](const std::string& line) { return line.starts_with("SAMPLE "); });
+}
+
 class Player {
   public:
     Player(const Story& story, std::chrono::seconds timeout) : story_(story), timeout_(timeout) {}
 
     Result play() && {
         try {
-            if (story_.has_daemon) install();
+            for (std::size_t daemon = 0; daemon < daemons(); ++daemon)
+                install(daemon);
             for (; played_ < story_.steps.size() && findings_.empty(); ++played_) {
                 const Step& step = story_.steps[played_];
                 std::this_thread::sleep_for(step.pause);
@@ -51,6 +66,8 @@ class Player {
             findings_.push_back({Flaw::program_failed, error.what()});
         }
         if (findings_.empty()) return {};
+        if (daemons() > 1 && world(1).has_daemon())
+            earlier_runs_ += "--- daemon 1\n" + world(1).daemon().output();
         return {findings_, trace_ + earlier_runs_ + peers_.logs()};
     }
 
@@ -61,14 +78,26 @@ class Player {
         bool has_exit{false};
     };
 
-    void install() {
+    [[nodiscard]] std::size_t daemons() const {
+        return (story_.has_daemon ? 1U : 0U) * (story_.has_two_daemons ? 2U : 1U);
+    }
+    [[nodiscard]] interop::World& world(std::size_t daemon) const {
+        return daemon == 0 ? testbed_.world() : testbed_.second_world();
+    }
+
+    void install(std::size_t daemon) {
+        const std::filesystem::path folder = world(daemon).directory();
+        if (daemon > 0)
+            std::filesystem::copy(world(0).directory() / "durabilityd.yaml",
+                                  folder,
+                                  std::filesystem::copy_options::overwrite_existing);
         if (story_.scenario.topic.has_rule) {
-            std::ofstream(world_.directory() / "conf.d" / "story.yaml")
+            std::ofstream(folder / "conf.d" / "story.yaml")
                 << fmt::format("topics: [{{topic: {}, serve: transient_local{}}}]\n",
                                topic_,
                                story_.is_log() ? ", contract: {history: keep_all}" : "");
         }
-        world_.start_daemon();
+        world(daemon).start_daemon();
     }
 
     void perform(const Step& step) {
@@ -78,11 +107,15 @@ class Player {
                 return start_writer(subject);
             case Action::operate:
                 return operate(story_.scenario.operations[subject]);
+            case Action::find_service:
+                return tell(subject, story_.has_daemon ? "wait_service" : "");
             case Action::meet_readers:
                 return meet_readers(subject);
             case Action::store:
                 ++orders_[subject].stores;
-                return tell(subject, story_.has_daemon ? "wait_stored" : "wait_acks");
+                return tell(
+                    subject,
+                    story_.has_daemon ? fmt::format("wait_stored {}", story_.copies) : "wait_acks");
             case Action::exit_writer:
                 orders_[subject].has_exit = true;
                 return tell(subject, "exit");
@@ -98,21 +131,36 @@ class Player {
             case Action::check:
                 return check_readers();
             default:
-                if (story_.has_daemon) control_daemon(step.action);
+                if (story_.has_daemon) control_daemon(step.action, subject);
         }
     }
 
-    void control_daemon(Action action) {
-        if (action == Action::stop_daemon) return world_.stop_daemon();
-        if (action == Action::kill_daemon) return world_.kill_daemon();
-        if (action == Action::purge) {
-            // A purge spares what a live writer may still hold.
-            run_tool_until(world_, {"writers", topic_, "--json"}, {R"("retired":true)"});
-            trace_ += run_tool(world_, {"purge", topic_, "--yes"});
-            return;
+    void control_daemon(Action action, std::size_t daemon) {
+        interop::World& host = world(daemon);
+        switch (action) {
+            case Action::stop_daemon:
+                return host.stop_daemon();
+            case Action::kill_daemon:
+                return host.kill_daemon();
+            case Action::replace_host:
+                empty_folder(host.state_directory());
+                [[fallthrough]];
+            case Action::reboot_host:
+                return empty_folder(host.directory() / "run");
+            case Action::sync_daemon:
+                if (const std::string said = run_tool(host, {"sync", "--timeout", "25s"});
+                    said.find("timeout") != std::string::npos)
+                    throw std::runtime_error(said);
+                return;
+            case Action::purge:
+                // A purge spares what a live writer may still hold.
+                run_tool_until(host, {"writers", topic_, "--json"}, {R"("retired":true)"});
+                trace_ += run_tool(host, {"purge", topic_, "--yes"});
+                return;
+            default:
+                earlier_runs_ += fmt::format("--- daemon {}\n{}", daemon, host.daemon().output());
+                host.start_daemon();
         }
-        earlier_runs_ += world_.daemon().output();
-        world_.start_daemon();
     }
 
     [[nodiscard]] Words common_options() const {
@@ -134,7 +182,7 @@ class Player {
 
     void start_reader() {
         Words options = common_options();
-        options.insert(options.end(), {"--user-data", "durabilityd=orders;"});
+        if (story_.has_daemon) options.emplace_back("--wait-history");
         ++running_readers_;
         peers_.start_reader(options);
     }
@@ -142,7 +190,7 @@ class Player {
     void meet_readers(std::size_t writer) const {
         test::Process& process = peers_.writer(writer);
         const auto is_matched = [&] {
-            return interop::matches_of(process) >= running_readers_ + (story_.has_daemon ? 1 : 0);
+            return interop::matches_of(process) >= running_readers_ + daemons();
         };
         if (!test::wait_until(is_matched, program_timeout))
             throw std::runtime_error(fmt::format("w{} is not matched", writer));
@@ -173,6 +221,8 @@ class Player {
     [[nodiscard]] Observation observe(std::optional<Status> status) const {
         Observation observation{played_, {}, std::move(status)};
         for (std::size_t reader = 0; reader < peers_.readers(); ++reader) {
+            if (story_.has_daemon)
+                observation.histories[reader] = samples_at_answer(peers_.reader(reader));
             std::vector<Taken>& taken = observation.readers.emplace_back();
             for (const interop::SampleLine& sample : peers_.samples(reader)) {
                 taken.push_back({.key = static_cast<int>(sample.key),
@@ -186,9 +236,9 @@ class Player {
         return observation;
     }
 
-    [[nodiscard]] std::optional<Status> ask_status() const {
+    [[nodiscard]] std::optional<Status> ask_status(std::size_t daemon) const {
         if (!story_.has_daemon) return std::nullopt;
-        const auto answer = nlohmann::json::parse(ask_daemon(world_, {"status"}));
+        const auto answer = nlohmann::json::parse(ask_daemon(world(daemon), {"status"}));
         Status status;
         for (const char* list : {"topics", "not_kept"}) {
             for (const auto& group : answer.at(list)) {
@@ -203,7 +253,7 @@ class Player {
             status.reader_states[reader.at("guid").get<std::string>()].insert(
                 is_open ? "still being checked" : reader.at("state").get<std::string>());
         }
-        status.events = events_in(earlier_runs_ + world_.daemon().output());
+        status.events = events_in(earlier_runs_ + world(daemon).daemon().output());
         return status;
     }
 
@@ -222,7 +272,9 @@ class Player {
         const auto deadline = std::chrono::steady_clock::now() + timeout_;
         for (int in_a_row = 0; in_a_row < 2;) {
             std::this_thread::sleep_for(1s);
-            findings_ = judge(story_, observe(ask_status()));
+            findings_ = judge(story_, observe(ask_status(0)));
+            if (findings_.empty() && daemons() > 1)
+                findings_ = judge(story_, observe(ask_status(1)));
             in_a_row = findings_.empty() ? in_a_row + 1 : 0;
             if (in_a_row == 0 && is_final(deadline)) return;
         }
@@ -238,7 +290,6 @@ class Player {
     std::chrono::seconds timeout_;
     std::string topic_{interop::topic_of(story_.scenario.topic)};
     interop::Testbed testbed_;
-    interop::World& world_{testbed_.world()};
     interop::Peers peers_{story_.scenario, testbed_};
     std::map<std::size_t, Orders> orders_;  // by writer
     std::size_t running_readers_{0};

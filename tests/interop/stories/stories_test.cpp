@@ -68,6 +68,14 @@ TEST_CASE("stories: no lost sample, duplicate, wrong state or false status", "[s
     check_all(runs);
 }
 
+TEST_CASE("stories: two daemons are killed, rebooted and replaced in turn",
+          "[redundancy][cpu:50]") {
+    std::vector<Run> runs;
+    for (const std::uint64_t seed : test::chosen_seeds(plot_count))
+        runs.push_back({generate(seed, true)});
+    check_all(runs);
+}
+
 TEST_CASE("stories: a restart of the daemon raises no false alarm", "[restart]") {
     using enum Action;
     // A tool that waits for the daemon is not confined to its host.

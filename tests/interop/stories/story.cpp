@@ -65,11 +65,19 @@ std::string describe(const Story& story, const Step& step) {
         case Action::check:
             return "check";
         case Action::stop_daemon:
-            return "daemon stops";
+            return fmt::format("daemon {} stops", subject);
         case Action::kill_daemon:
-            return "daemon is killed";
+            return fmt::format("daemon {} is killed", subject);
+        case Action::reboot_host:
+            return fmt::format("daemon {} loses its memory folder", subject);
+        case Action::replace_host:
+            return fmt::format("daemon {} is replaced", subject);
+        case Action::sync_daemon:
+            return fmt::format("daemon {} waits for the other to catch up", subject);
+        case Action::find_service:
+            return fmt::format("  w{} waits for the service", subject);
         case Action::start_daemon:
-            return "daemon starts";
+            return fmt::format("daemon {} starts", subject);
         case Action::purge:
             return "the topic is purged";
     }

@@ -131,6 +131,9 @@ void add_network(const DomainStatus& domain, Overview& overview) {
                  "start the server, or correct network.discovery_servers and restart the daemon"});
         }
     }
+    for (const OtherDaemonStatus& other : domain.other_daemons)
+        overview.notes.push_back(
+            fmt::format("The daemon on {} {}.", printable(other.host), describe(other.state)));
     if (domain.datagrams_dropped > 0) {
         overview.notes.push_back(
             fmt::format("Domain {} has dropped {} since the start, because a send buffer was full.",

@@ -22,6 +22,20 @@ struct Lack {
     bool may_have_holes{false};  // `held`, if the topic has a key; see HeldSamples
 };
 
+// The samples of one source that the reader has acknowledged to the writer, as that reports.
+struct Receipt {
+    WallTime from{};  // by source timestamp
+    WallTime until{};
+    SequenceNumber through{};
+    bool has_operations{false};  // the reader understands this writer's disposes and unregisters
+
+    [[nodiscard]] bool covers(const store::ListedSample& sample) const {
+        const WallTime written = to_wall_time(sample.source_timestamp);
+        return sample.id.number <= through && from <= written && written <= until &&
+               (has_operations || sample.lifecycle == Lifecycle::data);
+    }
+};
+
 // Why the newest value of an instance may not have reached the reader last.
 struct Reordering {
     // Further instances are covered by `unknown_after`, which costs duplicates instead of memory.
@@ -98,6 +112,7 @@ inline constexpr std::string_view resend_after_move =
     "the writer had seemed confined to the daemon's host";
 inline constexpr std::string_view resend_after_copy =
     "another daemon has sent samples that this one missed";
+inline constexpr std::string_view resend_on_request = "the reader has asked for the whole history";
 inline constexpr std::string_view resend_after_reordering =
     "an older value may have reached the reader after the newest one";
 

@@ -71,8 +71,9 @@ void Round::note_overwritten(const std::map<Guid, store::ReplacedInstances>& sou
 void Round::note_chosen(const store::ListedSample& sample) {
     if (input_.repeats_at_once && !input_.shares.empty() && is_value(sample))
         chosen_[input_.rule.series_of(sample.instance, sample.id.writer)] = value_of(sample);
-    // A single writer's samples are stored in the order in which it wrote them.
-    if (!input_.rule.drops_older() || input_.writers.size() < 2 || !is_value(sample)) return;
+    // Under KEEP_LAST, a single writer's samples are stored in the order in which it wrote them.
+    const bool is_ordered = input_.writers.size() < 2 && input_.gaps.evicts;
+    if (!input_.rule.drops_older() || is_ordered || !is_value(sample)) return;
     OrderedValue value = value_of(sample);
     value.replayed_as = sample.arrival;
     newest_.note(sample.instance, value);
@@ -153,7 +154,10 @@ bool Round::is_doubted(const store::ListedSample& sample) const {
     if (found == reader.doubts.lacks.end() || reader.acknowledged.contains(sample.arrival))
         return false;
     const Lack& lack = found->second;
-    if (sample.arrival <= lack.after) return false;
+    const auto receipt = reader.receipts.find(sample.id.writer);
+    if (sample.arrival <= lack.after ||
+        (receipt != reader.receipts.end() && receipt->second.covers(sample)))
+        return false;
     if (precedes_restart(sample)) return true;
     // A writer drops an instance that it unregisters, also in the middle of its range.
     return sample.id.number <= lack.through &&

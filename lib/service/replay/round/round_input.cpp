@@ -5,6 +5,7 @@
 namespace durability::service {
 
 bool ReaderHistory::misses(const store::ListedSample& sample) const {
+    if (held.contains(sample.id.writer, {sample.id.number, sample.id.number})) return false;
     if (missing.contains(sample.arrival) && !acknowledged.contains(sample.arrival)) return true;
     const auto withheld = released.find(sample.id.writer);
     return withheld != released.end() && sample.arrival > withheld->second;
@@ -66,7 +67,7 @@ bool RoundInput::judges_runs_alike(ArrivalRange span) const {
                             reader.missing.first() <= span.first &&
                             span.last <= reader.missing.last();
     return misses_all && !rule.drops_older() && !needs_survey() && reader.doubts.lacks.empty() &&
-           reader.acknowledged.empty() && reader.released.empty() &&
+           reader.acknowledged.empty() && reader.released.empty() && reader.held.ranges.empty() &&
            std::ranges::all_of(shares, [](const auto& one) { return one.second.empty(); }) &&
            std::ranges::none_of(writers, [this](const auto& one) {
                return one.second.is_observed ||

@@ -3,6 +3,7 @@
 // changes it afterwards. Plain values.
 #pragma once
 
+#include "model/source_numbers.hpp"
 #include "service/core/arrival_set.hpp"
 #include "service/replay/round/doubts.hpp"
 #include "service/replay/round/held_samples.hpp"
@@ -28,6 +29,8 @@ struct ReaderHistory {
     Arrival left_at{store::max_arrival};
     // The reader may have samples from their writers, another group or an earlier round.
     bool has_other_input{false};
+    std::map<Guid, Receipt> receipts{};  // by source
+    SourceNumbers held{};                // by its own request, the reader needs none of these
 
     // Whether the reader was absent for the sample. A doubt does not count.
     [[nodiscard]] bool misses(const store::ListedSample& sample) const;
@@ -127,6 +130,7 @@ struct RoundInput {
     // The round ends with the newest values. An outage could prevent a later repeat, and siblings
     // would get it too.
     bool repeats_at_once{false};
+    bool is_requested{false};  // see HistoryRequest
 
     [[nodiscard]] const WriterState& writer(const Guid& source) const;
     // Null: no live writer sends samples of the source.

@@ -1,0 +1,58 @@
+// Answers the questions that applications put into the USER_DATA of their endpoints (decision 009).
+// A writer asks whether its samples are stored, and a reader whether it has the history. Owns the
+// open questions. No I/O; belongs to the loop.
+#pragma once
+
+#include "service/clients/answer_board.hpp"
+#include "service/replication/parts.hpp"
+
+#include <map>
+
+namespace durability::service {
+
+class Replication;
+
+class ClientQuestions {
+  public:
+    ClientQuestions(const DomainParts& parts, Replication& replication)
+        : parts_(parts),
+          replication_(replication),
+          board_(parts.replay_side, parts.ingest_side.prefix()) {}
+
+    void on_ingest_event(const participant::ParticipantEvent& event, MonoTime now);
+    void on_replay_event(const participant::ParticipantEvent& event, MonoTime now);
+    // Once per turn, when the stored groups are open.
+    void tick(MonoTime now);
+    [[nodiscard]] MonoTime next_deadline() const { return due_; }
+
+  private:
+    struct Question {
+        std::uint64_t number{0};  // the application's
+        std::uint64_t ticket{0};
+        MonoTime asked{};
+        // Of a writer: its HEARTBEATs since the question, and the last sample that they name.
+        int heartbeats{0};
+        SequenceNumber last{};
+        MonoTime probed{MonoTime::min()};
+    };
+    // Returns whether the endpoint has a new question.
+    bool note(const discovery::EndpointData& endpoint, MonoTime now);
+    void on_writer(const discovery::EndpointData& writer, MonoTime now);
+    void on_reader(const discovery::EndpointData& reader, MonoTime now);
+    void forget(const Guid& endpoint);
+    // Both return the verdict. Empty: there is none yet.
+    [[nodiscard]] std::string_view judge_writer(const Guid& guid, Question& question, MonoTime now);
+    [[nodiscard]] std::string_view judge_reader(const Guid& guid,
+                                                const Question& question,
+                                                MonoTime now);
+
+    DomainParts parts_;
+    Replication& replication_;
+    AnswerBoard board_;
+    std::map<Guid, std::uint64_t> latest_;  // the number of each endpoint's last question
+    std::map<Guid, Question> open_;
+    MonoTime started_{MonoTime::max()};
+    MonoTime due_{MonoTime::max()};
+};
+
+}  // namespace durability::service

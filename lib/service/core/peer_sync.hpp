@@ -1,0 +1,35 @@
+// What ingest and replay need of the exchange with other daemons; see service/replication. This
+// base class is a daemon without peers.
+#pragma once
+
+#include "base/time.hpp"
+
+#include <string>
+
+namespace durability::service {
+
+class PeerSync {
+  public:
+    PeerSync() = default;
+    PeerSync(const PeerSync&) = delete;
+    PeerSync& operator=(const PeerSync&) = delete;
+    virtual ~PeerSync() = default;
+
+    [[nodiscard]] virtual bool has_peers() const { return false; }
+    // The other daemons may have samples of the topic that this one lacks.
+    virtual void fetch(const std::string& /*topic*/, MonoTime /*now*/) {}
+    // This daemon may have samples of the topic that the others lack.
+    virtual void announce_change(const std::string& /*topic*/) {}
+    // Whether a fetch that was due at `time` is still making progress. MonoTime::min() stands for
+    // the first fetch from each daemon.
+    [[nodiscard]] virtual bool is_fetching(const std::string& /*topic*/, MonoTime /*time*/) const {
+        return false;
+    }
+
+    [[nodiscard]] static PeerSync& none() {
+        static PeerSync alone;
+        return alone;
+    }
+};
+
+}  // namespace durability::service

@@ -1,0 +1,192 @@
+#include "service/replication/peer_session.hpp"
+
+#include "discovery/matching.hpp"
+#include "service/replay/replay.hpp"
+#include "service/replication/sync_reply.hpp"
+
+namespace durability::service {
+
+namespace {
+
+constexpr Duration partial_fetch_retry = std::chrono::seconds{30};
+
+}  // namespace
+
+void PeerSession::fetch(const std::string& topic, MonoTime due) {
+    MonoTime& since = queue_.try_emplace(topic, due).first->second;
+    since = std::min(since, due);
+}
+
+void PeerSession::on_listed(const store::SamplesListed& listed) {
+    for (auto& [topic, fetch] : fetches_)
+        fetch.on_listed(listed);
+}
+
+void PeerSession::list_topics(MonoTime due) {
+    const auto& writers = parts_.replay_side.sedp().writers();
+    for (auto at = writers.lower_bound({peer_, {}});
+         at != writers.end() && at->first.prefix == peer_;
+         ++at) {
+        if (at->second.qos.durability != DurabilityKind::volatile_) fetch(at->second.topic, due);
+    }
+}
+
+void PeerSession::read_message(std::uint64_t own_run, Now now) {
+    const Buffer* const bytes = parts_.replay_side.sedp().message_from(peer_);
+    if (bytes == nullptr || *bytes == last_read_) return;
+    last_read_ = *bytes;
+    std::optional<SyncMessage> message = decode_sync_message(*bytes);
+    if (!message) {
+        parts_.context.report(parts_.context.domain_event(
+                                  EventKind::MalformedMessage,
+                                  {{"participant", to_string(peer_)},
+                                   {"reason", "the message of another daemon cannot be read"}}),
+                              to_string(peer_),
+                              now);
+    } else if (message->run == run_ && message->receiver_run == own_run) {
+        on_message(*std::move(message), now.mono);
+    }
+}
+
+void PeerSession::on_message(SyncMessage message, MonoTime now) {
+    const std::uint64_t unseen = message.last_change - (received_ ? received_->last_change : 0);
+    const std::span<const std::string> changes = message.changes;
+    if (unseen > changes.size() || queue_.size() > parts_.context.config.limits.served_groups) {
+        list_topics(now);
+    } else {
+        for (const std::string& topic : changes.last(unseen))
+            fetch(topic, now);
+    }
+    for (const SyncReply& reply : message.replies) {
+        for (auto& [topic, fetch] : fetches_)
+            fetch.on_reply(reply);
+    }
+    received_ = std::move(message);
+}
+
+bool PeerSession::step_fetches(Now now) {
+    for (auto& [topic, retry] : partial_) {
+        if (now.mono < retry) continue;
+        retry = MonoTime::max();
+        fetch(topic, now.mono);
+    }
+    bool has_ended = false;
+    for (auto at = fetches_.begin(); at != fetches_.end();) {
+        auto& [topic, fetch] = *at++;
+        if (!fetch.step(now)) continue;
+        has_ended = true;
+        partial_.erase(topic);
+        declined_.erase(topic);
+        if (fetch.is_partial()) partial_[topic] = after(now.mono, partial_fetch_retry);
+        if (auto declined = fetch.declined(); !declined.empty())
+            declined_[topic] = std::move(declined);
+        fetches_.erase(std::prev(at));
+    }
+    for (auto at = queue_.begin();
+         at != queue_.end() && fetches_.size() < SyncMessage::most_requests;) {
+        const auto& [topic, due] = *at;
+        const auto [fetch, is_new] =
+            fetches_.try_emplace(topic, parts_, peer_, topic, due, now.mono);
+        if (is_new) std::ignore = fetch->second.step(now);  // it only makes its first request
+        at = is_new ? queue_.erase(at) : std::next(at);
+    }
+    return has_ended;
+}
+
+// The oldest requests that fit one message.
+std::vector<SyncRequest> PeerSession::open_requests() const {
+    std::map<std::uint64_t, const SyncRequest*> by_age;
+    for (const auto& [topic, fetch] : fetches_) {
+        if (const SyncRequest* const request = fetch.request()) by_age[request->ticket] = request;
+    }
+    std::vector<SyncRequest> requests;
+    std::size_t bytes = 0;
+    for (const auto& [ticket, request] : by_age) {
+        bytes += encoded_size(*request);
+        if (bytes <= SyncMessage::most_request_bytes) requests.push_back(*request);
+    }
+    return requests;
+}
+
+std::vector<SyncReply> PeerSession::serve_requests(MonoTime now) {
+    std::vector<SyncReply> replies;
+    std::map<std::uint64_t, Served> earlier = std::exchange(served_, {});
+    if (!received_) return replies;
+    for (const SyncRequest& request : received_->requests) {
+        served_.insert(earlier.extract(request.ticket));
+        auto& [own_ticket, reply] = served_[request.ticket];
+        if (own_ticket == 0) own_ticket = parts_.context.next_ticket();
+        if (!reply) reply = serve_sync_request(parts_, peer_, request, own_ticket, now);
+        if (reply) replies.push_back(*reply);
+    }
+    return replies;
+}
+
+bool PeerSession::step(const SyncMessage& own, Now now) {
+    read_message(own.run, now);
+    const bool lists =
+        !has_listed_ && received_ &&
+        parts_.replay_side.sedp().has_writers_of(peer_, received_->last_announcement);
+    if (lists) list_topics(MonoTime::min());
+    has_listed_ = has_listed_ || lists;
+    is_listing_overdue_ = now.mono >= after(began_, Timing::peer_silence);
+    const bool has_ended = has_listed_ && step_fetches(now);
+
+    SyncMessage message{.run = own.run,
+                        .receiver_run = run_,
+                        .last_announcement = own.last_announcement,
+                        .last_change = own.last_change,
+                        .requests = open_requests(),
+                        .replies = serve_requests(now.mono)};
+    if (received_ && !is_busy() && partial_.empty())
+        message.caught_up_with = received_->last_change;
+    if (message != sent_) {
+        sent_ = message;
+        message.changes = own.changes;
+        parts_.replay_side.send_message(peer_, encode(message), now.mono);
+    }
+    return has_ended || lists;
+}
+
+bool PeerSession::is_reachable() const {
+    return !parts_.replay.reachability().is_unreachable(peer_);
+}
+
+MonoTime PeerSession::due_since(const std::string& topic) const {
+    if (!has_listed_) return MonoTime::min();
+    const auto queued = queue_.find(topic);
+    const auto running = fetches_.find(topic);
+    return std::min(queued == queue_.end() ? MonoTime::max() : queued->second,
+                    running == fetches_.end() ? MonoTime::max() : running->second.due());
+}
+
+bool PeerSession::is_fetching(const std::string& topic, MonoTime time) const {
+    if (due_since(topic) > time || !is_reachable()) return false;
+    if (!has_listed_) return !is_listing_overdue_;
+    if (const auto running = fetches_.find(topic); running != fetches_.end())
+        return !running->second.is_stalled();
+    return fetches_.size() < SyncMessage::most_requests ||
+           !std::ranges::all_of(fetches_, [](const auto& one) { return one.second.is_stalled(); });
+}
+
+// A daemon that has failed counts only if its samples were never fetched.
+bool PeerSession::may_have_more(const discovery::EndpointData& reader, MonoTime time) const {
+    if (due_since(reader.topic) <= (is_reachable() ? time : MonoTime::min()) ||
+        partial_.contains(reader.topic))
+        return true;
+    const auto declined = declined_.find(reader.topic);
+    return declined != declined_.end() && std::ranges::any_of(declined->second, [&](EntityId id) {
+               const auto* const writer = parts_.replay_side.sedp().find_writer({peer_, id});
+               return writer != nullptr &&
+                      (discovery::match(*writer, reader) == discovery::MismatchReason::none ||
+                       discovery::may_match(*writer, reader));
+           });
+}
+
+SyncState PeerSession::state(std::uint64_t own_last_change) const {
+    if (!is_reachable()) return SyncState::unreachable;
+    if (!received_ || received_->caught_up_with != own_last_change) return SyncState::behind;
+    return is_busy() || !partial_.empty() ? SyncState::ahead : SyncState::caught_up;
+}
+
+}  // namespace durability::service

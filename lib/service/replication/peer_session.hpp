@@ -1,0 +1,66 @@
+// The exchange with one run of another daemon: which topics are to be fetched from it, and which of
+// its requests are being served. No I/O.
+#pragma once
+
+#include "model/status.hpp"
+#include "service/replication/topic_fetch.hpp"
+
+namespace durability::service {
+
+class PeerSession {
+  public:
+    // `peer` is that daemon's replay participant.
+    PeerSession(const DomainParts& parts, GuidPrefix peer, std::uint64_t run, MonoTime now)
+        : parts_(parts), peer_(peer), run_(run), began_(now) {}
+
+    void fetch(const std::string& topic, MonoTime due);
+    // Fetches each topic for which the peer has a replay writer.
+    void list_topics(MonoTime due);
+    void on_listed(const store::SamplesListed& listed);
+    // Moves fetches and requests on, and sends the message if it has changed. `own` has the fields
+    // that are the same for all peers. Returns whether a fetch has ended.
+    bool step(const SyncMessage& own, Now now);
+
+    [[nodiscard]] std::uint64_t run() const { return run_; }
+    [[nodiscard]] bool is_reachable() const;
+    // Whether the peer's topics are still to be listed or fetched.
+    [[nodiscard]] bool is_busy() const {
+        return !has_listed_ || !queue_.empty() || !fetches_.empty();
+    }
+    // See PeerSync.
+    [[nodiscard]] bool is_fetching(const std::string& topic, MonoTime time) const;
+    // Whether the peer may have had samples for the reader at `time` that this daemon lacks.
+    [[nodiscard]] bool may_have_more(const discovery::EndpointData& reader, MonoTime time) const;
+    [[nodiscard]] SyncState state(std::uint64_t own_last_change) const;
+
+  private:
+    // Since when the topic's oldest unfinished fetch is due. max(): there is none.
+    [[nodiscard]] MonoTime due_since(const std::string& topic) const;
+    void read_message(std::uint64_t own_run, Now now);
+    void on_message(SyncMessage message, MonoTime now);
+    bool step_fetches(Now now);
+    [[nodiscard]] std::vector<SyncRequest> open_requests() const;
+    [[nodiscard]] std::vector<SyncReply> serve_requests(MonoTime now);
+
+    struct Served {
+        std::uint64_t own_ticket{0};
+        std::optional<SyncReply> reply{};
+    };
+
+    DomainParts parts_;
+    GuidPrefix peer_;
+    std::uint64_t run_;
+    MonoTime began_;
+    Buffer last_read_;
+    std::optional<SyncMessage> received_;
+    std::optional<SyncMessage> sent_;
+    bool has_listed_{false};
+    bool is_listing_overdue_{false};
+    std::map<std::string, MonoTime> queue_;  // the topics that wait for a fetch, and since when
+    std::map<std::string, TopicFetch> fetches_;
+    std::map<std::string, MonoTime> partial_;  // see TopicFetch; with the time of the next attempt
+    std::map<std::string, std::set<EntityId>> declined_;  // likewise
+    std::map<std::uint64_t, Served> served_;              // by the peer's ticket
+};
+
+}  // namespace durability::service

@@ -1,0 +1,104 @@
+#include "service/replication/sync_reply.hpp"
+
+#include "service/ingest/ingest.hpp"
+#include "service/replay/replay.hpp"
+
+namespace durability::service {
+
+namespace {
+
+// Whether the group has samples that a daemon at that location may get (rule H3).
+bool is_offered(const DomainParts& parts, const ServedGroup& group, const Location& peer) {
+    const auto is_passed = [&](const Guid& source) {
+        return is_passed_to_daemons(source, parts.sources.of(source));
+    };
+    return group.policy.is_shared_with_daemons &&
+           (!group.meta.key.stays_on_host || peer.is_local) &&
+           (!group.policy.is_for_local_readers || peer.is_on_this_machine()) &&
+           std::ranges::any_of(group.authors, is_passed);
+}
+
+// Whether this daemon has followed the source's writer past the gap, or to its end, without a loss.
+bool has_recorded(const DomainParts& parts, const ServedGroup& group, const SyncRequest::Gap& gap) {
+    if (parts.ingest.losses().concerns(group.meta.key, gap.source)) return false;
+    for (const auto& [guid, writer] : group.writers) {
+        if (writer.source != gap.source) continue;
+        const auto status = parts.ingest_side.writer_status(guid);
+        return gap.last.value == 0 ? has_all_samples(writer, status)
+                                   : status && status->received >= gap.last;
+    }
+    const Publisher& publisher = parts.sources.of(gap.source);
+    return group.authors.contains(gap.source) &&
+           publisher.origin == Publisher::Origin::discovered &&
+           (publisher.end == Publisher::End::exit || publisher.end == Publisher::End::crash);
+}
+
+std::uint32_t filled_gaps(const DomainParts& parts,
+                          const ServedGroup& group,
+                          const SyncRequest& request) {
+    std::uint32_t filled = 0;
+    for (std::size_t i = 0; i < request.gaps.size(); ++i)
+        filled |= has_recorded(parts, group, request.gaps[i]) ? 1U << i : 0U;
+    return filled;
+}
+
+HistoryAnswer send_history(const DomainParts& parts,
+                           const SyncRequest::Channel& channel,
+                           const HistoryRequest& request,
+                           MonoTime now) {
+    const Delivery* const delivery = parts.replay.deliveries().find(channel.writer, channel.reader);
+    if (delivery == nullptr) return HistoryAnswer::pending;
+    const LateReader& reader = delivery->readers().at(channel.reader);
+    if (!reader.is_daemon()) return HistoryAnswer::unable;
+    const HistoryAnswer answer =
+        parts.replay.request_history(channel.writer, channel.reader, request);
+    // A rule's `hold` may last until an application needs the topic.
+    return delivery->waits_for(reader, now) == Wait::publisher ? HistoryAnswer::unable : answer;
+}
+
+}  // namespace
+
+std::optional<SyncReply> serve_sync_request(const DomainParts& parts,
+                                            const GuidPrefix& peer,
+                                            const SyncRequest& request,
+                                            std::uint64_t ticket,
+                                            MonoTime now) {
+    SyncReply reply{request.ticket};
+    std::vector<std::pair<const ServedGroup*, SyncRequest::Channel>> wanted;
+    const Location location = parts.replay_side.spdp().location_of(peer);
+    for (const ServedGroup* group : parts.context.groups.of_topic(request.topic)) {
+        if (group->state != ServedGroup::State::open) {
+            reply.is_partial = reply.is_partial || group->origin == ServedGroup::Origin::store;
+            continue;
+        }
+        if (!is_offered(parts, *group, location)) continue;
+        const GroupMeta& meta = group->meta;
+        const EntityId writer = group->replay.guid.entity;
+        const auto channel =
+            std::ranges::find(request.channels, writer, &SyncRequest::Channel::writer);
+        if (channel == request.channels.end()) {
+            reply.offers.push_back({writer,
+                                    meta.key.stays_on_host,
+                                    meta.qos.lifespan,
+                                    meta.qos.durability_service.value_or(DurabilityServiceQos{})});
+        } else if (channel->reader != Guid{}) {
+            wanted.emplace_back(group, *channel);
+        }
+    }
+    // The groups are sent together, so that a history keeps its order across them.
+    reply.offers.resize(std::min(reply.offers.size(), SyncReply::most_offers));
+    if (!reply.offers.empty()) return reply;
+
+    // A gap among this daemon's own delayed samples is no recorded loss yet.
+    bool is_pending = !request.gaps.empty() && parts.ingest.writers().delays(request.topic);
+    const HistoryRequest history{ticket, request.held, request.is_first};
+    for (const auto& [group, channel] : wanted) {
+        const HistoryAnswer answer = send_history(parts, channel, history, now);
+        is_pending = is_pending || answer == HistoryAnswer::pending;
+        reply.is_partial = reply.is_partial || answer == HistoryAnswer::unable;
+        reply.filled_gaps |= filled_gaps(parts, *group, request);
+    }
+    return is_pending ? std::nullopt : std::optional(reply);
+}
+
+}  // namespace durability::service

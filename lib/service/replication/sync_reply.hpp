@@ -1,0 +1,16 @@
+// Serves the request of another daemon. The samples go out as an ordinary replay. No I/O.
+#pragma once
+
+#include "service/replication/parts.hpp"
+#include "service/replication/sync_message.hpp"
+
+namespace durability::service {
+
+// To be called again, with the same `ticket` of this daemon, until it returns the reply.
+[[nodiscard]] std::optional<SyncReply> serve_sync_request(const DomainParts& parts,
+                                                          const GuidPrefix& peer,
+                                                          const SyncRequest& request,
+                                                          std::uint64_t ticket,
+                                                          MonoTime now);
+
+}  // namespace durability::service

@@ -1,0 +1,183 @@
+#include "service/replication/topic_fetch.hpp"
+
+#include "service/ingest/ingest.hpp"
+#include "service/rules/crash_cover.hpp"
+#include "service/topics/topic_manager.hpp"
+
+namespace durability::service {
+
+namespace {
+
+// Covers the peer's wait for a silent writer, and that for a type description.
+constexpr Duration fetch_timeout = std::chrono::seconds{6};
+// Of one request, which then fits SyncMessage::most_request_bytes.
+constexpr std::size_t most_held_ranges = 150;
+constexpr std::size_t most_channels = 64;
+
+}  // namespace
+
+TopicFetch::TopicFetch(
+    const DomainParts& parts, GuidPrefix peer, std::string topic, MonoTime due, MonoTime now)
+    : parts_(parts),
+      peer_(peer),
+      due_(due),
+      request_{.topic = std::move(topic), .is_first = due == MonoTime::min()},
+      progress_at_(now) {}
+
+bool TopicFetch::step(Now now) {
+    watch_progress(now.mono);
+    if (phase_ == Phase::opening && open_channels(now)) list_numbers(Phase::listing);
+    if (!listings_.empty()) return false;
+    if (phase_ == Phase::listing) make_request();
+    if (phase_ == Phase::verifying) end_filled_losses();
+    return phase_ == Phase::verifying;
+}
+
+// A group may have been removed on either side, so a stalled fetch starts again.
+void TopicFetch::watch_progress(MonoTime now) {
+    std::uint64_t progress = 0;
+    for (const auto& [writer, offer] : offers_) {
+        if (const auto status = parts_.ingest_side.writer_status({peer_, writer}))
+            progress += status->samples + status->fragments;
+    }
+    if (std::exchange(progress_, progress) != progress) progress_at_ = now;
+    if (now < after(progress_at_, fetch_timeout)) return;
+    is_stalled_ = true;
+    progress_at_ = now;
+    if (!listings_.empty()) return;
+    offers_.clear();
+    phase_ = Phase::opening;
+}
+
+ServedGroup* TopicFetch::open_group(const GroupOffer& offer,
+                                    discovery::EndpointData writer,
+                                    Now now) {
+    // The offer stands for the writer that this daemon would have discovered.
+    writer.qos.lifespan = offer.lifespan;
+    writer.qos.durability_service = offer.retention;
+    writer.qos.history = {};
+    Ingest& ingest = parts_.ingest;
+    const Admission::Candidate candidate = ingest.admission().judge(writer);
+    if (writer.topic != request_.topic || candidate.verdict != ServeVerdict::serve ||
+        !policy_of(candidate.rule, writer.qos.durability).is_shared_with_daemons ||
+        (offer.stays_on_host && !candidate.location.is_local))
+        return nullptr;
+    const GroupKey key = ingest.admission().key_for(writer, offer.stays_on_host);
+    if (parts_.context.groups.find(key) == nullptr &&
+        ingest.recorder().copies().is_fleet_topic(key.topic))
+        return nullptr;
+    ServedGroup* const group = ingest.opener().open_for(writer, key, now);
+    if (group != nullptr && group->state != ServedGroup::State::failed) return group;
+    is_partial_ = true;
+    return nullptr;
+}
+
+bool TopicFetch::open_channels(Now now) {
+    request_.channels.clear();
+    is_partial_ = false;
+    const std::size_t groups = parts_.context.groups.size();
+    for (const auto& [id, offer] : offers_) {
+        const discovery::EndpointData* const writer =
+            parts_.ingest_side.sedp().find_writer({peer_, id});
+        if (writer == nullptr) continue;
+        ServedGroup* const group = open_group(offer, *writer, now);
+        if (group == nullptr) {
+            request_.channels.push_back({id, {}});
+        } else if (group->state == ServedGroup::State::open) {
+            const EntityId reader = parts_.ingest.writers().add_daemon_writer(*group, *writer, now);
+            parts_.topics.note_copied_type(*group, *writer, now);
+            if (!group->types.is_awaited())
+                request_.channels.push_back({id, {parts_.ingest_side.prefix(), reader}});
+        }
+    }
+    // A reader that is new, or that the peer still knows from before a reboot, has nothing.
+    if (parts_.context.groups.size() > groups) request_.is_first = true;
+    return request_.channels.size() == offers_.size();
+}
+
+void TopicFetch::list_numbers(Phase next) {
+    phase_ = next;
+    stored_ = {};
+    if (next == Phase::verifying ? request_.gaps.empty() : offers_.empty()) return;
+    parts_.ingest.recorder().submit();
+    for (const ServedGroup* group : parts_.context.groups.of_topic(request_.topic)) {
+        if (group->state != ServedGroup::State::open) continue;
+        const std::uint64_t ticket = *listings_.insert(parts_.context.next_ticket()).first;
+        parts_.context.commands.emplace_back(store::ListSamples{.ticket = ticket,
+                                                                .group = group->handle,
+                                                                .from = store::max_arrival,
+                                                                .lists_numbers = true});
+    }
+}
+
+void TopicFetch::on_listed(const store::SamplesListed& listed) {
+    if (listings_.erase(listed.ticket) != 0)
+        stored_.ranges.insert(listed.numbers.ranges.begin(), listed.numbers.ranges.end());
+}
+
+void TopicFetch::make_request() {
+    phase_ = Phase::requested;
+    request_.ticket = parts_.context.next_ticket();
+    // Live sources come first, then those that ended last. The peer knows what it has sent of
+    // others.
+    std::multimap<std::uint64_t, Guid, std::greater<>> by_age;
+    for (const auto& [source, ranges] : stored_.ranges) {
+        const PublisherLife& life = parts_.sources.life_of(source);
+        by_age.emplace(life.publisher.is_live() ? UINT64_MAX : life.end_order, source);
+    }
+    request_.held = {};
+    std::size_t ranges = 0;
+    for (const auto& [age, source] : by_age) {
+        const std::size_t more = stored_.ranges.at(source).size();
+        if (ranges + more > most_held_ranges) continue;
+        ranges += more;
+        request_.held.ranges.insert(stored_.ranges.extract(source));
+    }
+    request_.gaps.clear();
+    for (const Loss* loss : parts_.ingest.losses().of_topic(request_.topic)) {
+        if (loss->is_gap() && request_.gaps.size() < SyncRequest::most_gaps)
+            request_.gaps.push_back({loss->writer, loss->last});
+    }
+}
+
+void TopicFetch::on_reply(const SyncReply& reply) {
+    if (phase_ != Phase::requested || reply.ticket != request_.ticket) return;
+    if (reply.offers.empty() || offers_.size() + reply.offers.size() > most_channels) {
+        is_partial_ = is_partial_ || reply.is_partial || !reply.offers.empty();
+        filled_gaps_ = is_partial_ ? 0 : reply.filled_gaps;
+        return list_numbers(Phase::verifying);
+    }
+    for (const GroupOffer& offer : reply.offers)
+        offers_[offer.writer] = offer;
+    phase_ = Phase::opening;
+}
+
+// A log needs every number. Under KEEP_LAST some are replaced by now, so the peer's word counts.
+void TopicFetch::end_filled_losses() {
+    for (ServedGroup* group : parts_.context.groups.of_topic(request_.topic)) {
+        const bool is_log = group->meta.contract.history == ContractHistory::keep_all;
+        parts_.ingest.losses().end_if(group->meta.key, [&](const Loss& loss) {
+            const auto gap =
+                std::ranges::find(request_.gaps, SyncRequest::Gap{loss.writer, loss.last});
+            if (!loss.is_gap() || gap == request_.gaps.end()) return false;
+            const auto place = static_cast<unsigned>(gap - request_.gaps.begin());
+            const bool is_vouched =
+                (filled_gaps_ >> place & 1U) != 0 && (!is_log || loss.samples == 0);
+            const bool is_stored =
+                loss.samples > 0 && stored_.contains(loss.writer, {loss.first, loss.last});
+            if (!is_vouched && !is_stored) return false;
+            group->missed.forget(loss.writer);
+            return true;
+        });
+    }
+}
+
+std::set<EntityId> TopicFetch::declined() const {
+    std::set<EntityId> writers;
+    for (const auto& [writer, reader] : request_.channels) {
+        if (reader == Guid{}) writers.insert(writer);
+    }
+    return writers;
+}
+
+}  // namespace durability::service

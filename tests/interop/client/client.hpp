@@ -1,0 +1,87 @@
+// A scripted application that uses the client headers.
+#pragma once
+
+#include "interop/harness.hpp"
+
+#include "support/places.hpp"
+
+#include <catch2/catch.hpp>
+#include <fmt/format.h>
+
+namespace durability::interop::client_wire {
+
+// See script.hpp.
+class Client {
+  public:
+    Client(const World& world,
+           Vendor vendor,
+           const std::string& role,
+           const std::string& enclave = "")
+        : process({test::program_path(fmt::format("client_{}", name(vendor))),
+                   {std::to_string(world.domain()), enclave},
+                   {}}) {
+        REQUIRE(ask(role) == "ok");
+    }
+    void tell(const std::string& command) {
+        asked_at_ = process.line_count();
+        process.write_line(command);
+    }
+    std::string answer() {
+        const auto line = process.wait_line("= ", patience, asked_at_);
+        return line ? line->substr(line->find("= ") + 2) : process.output();
+    }
+    std::string ask(const std::string& command) {
+        tell(command);
+        return answer();
+    }
+    std::string service() { return ask("service 60000"); }
+    std::string stored() { return ask("stored 60000"); }
+    std::string store(int id, int size = 8) {
+        REQUIRE(service() == "ok");
+        ask(fmt::format("write {} {}", id, size));
+        return stored();
+    }
+    // Waits for the history, and returns how many values the reader has had by then.
+    int history() {
+        REQUIRE(ask("history 60000") == "ok");
+        taken += ask("take");
+        return count(":new") + count(":older");
+    }
+    void await_matches(int count) {
+        REQUIRE(
+            test::wait_until([&] { return ask("matched") == std::to_string(count); }, patience));
+    }
+    // Takes until `part` has come `times` times in all.
+    void await(std::string_view part, int times = 1) {
+        const auto has_come = [&] {
+            taken += ask("take");
+            return count(part) >= times;
+        };
+        const bool is_there = test::wait_until(has_come, 60s);
+        CAPTURE(part, taken);
+        REQUIRE(is_there);
+    }
+    [[nodiscard]] int count(std::string_view part) const {
+        int found = 0;
+        for (auto at = taken.find(part); at != std::string::npos; at = taken.find(part, at + 1))
+            ++found;
+        return found;
+    }
+    void end() {
+        process.close_stdin();
+        REQUIRE(process.wait(patience).value().status == 0);
+    }
+
+    test::Process process;
+    std::string taken;
+
+  private:
+    std::size_t asked_at_{0};
+};
+
+inline std::string table_rule(std::string_view contract = "history: keep_all") {
+    return fmt::format("  - {{ topic: Table, serve: transient_local, contract: {{ {} }} }}\n",
+                       contract);
+}
+
+}  // namespace durability::interop::client_wire

@@ -1,0 +1,246 @@
+// Daemons fetch from each other what they have missed (semantics.md, section 7e), and answer
+// readers that ask for their history.
+#include "sim/schedules.hpp"
+#include "sim/world.hpp"
+
+#include "service/replication/sync_message.hpp"
+
+#include <catch2/catch.hpp>
+
+#include <random>
+
+namespace replication_test {
+
+using namespace durability;
+using namespace durability::test;
+
+namespace {
+
+const EndpointChoice transient{.durability = DurabilityKind::transient};
+const EndpointChoice asking{.user_data = "durabilityd=orders;durabilityd.ask=1;"};
+
+struct Servers : World {
+    using World::World;
+
+    void sync() {
+        const auto has_caught_up = [this](std::size_t which) {
+            return std::ranges::count(daemon(which).status().other_daemons,
+                                      SyncState::caught_up,
+                                      &OtherDaemonStatus::state) > 0;
+        };
+        for (int polls = 0; polls == 0 || !has_caught_up(0) || !has_caught_up(1); ++polls) {
+            REQUIRE(polls < 300);
+            run(200ms);
+        }
+    }
+    // The next start is that of a new server.
+    void replace(std::size_t which) {
+        restart_machine(which);
+        for (const std::string& path : files(which).files())
+            REQUIRE(files(which).remove(path).has_value());
+        move_daemon(which);
+    }
+    ModelWriter& matched_writer(Application& talker, const EndpointChoice& choice = transient) {
+        ModelWriter& writer = create_writer(talker, choice);
+        run(5s);
+        return writer;
+    }
+    // The samples that a new reader has when the first daemon answers it.
+    std::set<SampleId> history(VendorId vendor) {
+        Application& listener = start_application(vendor);
+        const AppReader& reader = create_reader(listener, asking);
+        const auto is_answered_by = [&](std::size_t which) {
+            return has_daemon(which) &&
+                   listener.message_from(replay_prefix(which)).ends_with("=1,complete;");
+        };
+        REQUIRE(run_until([&] { return is_answered_by(0) || is_answered_by(1); }, 60s));
+        std::set<SampleId> samples;
+        for (const Delivered& sample : reader.received)
+            samples.insert(sample.id);
+        end_application(listener, Ending::farewell);
+        return samples;
+    }
+    bool is_incomplete(std::size_t which) {
+        return std::ranges::count(
+                   daemon(which).status().topics, TopicState::incomplete, &TopicStatus::state) > 0;
+    }
+};
+
+}  // namespace
+
+TEST_CASE("replication: TRANSIENT data of many topics survives a rolling reboot and new servers") {
+    const bool replaces = GENERATE(false, true);
+    Servers world;
+    world.start_daemon(0);
+    Application& talker = world.start_application(vendor::eclipse);
+    std::vector<ModelWriter*> writers;
+    for (int topic = 0; topic < 40; ++topic)
+        writers.push_back(&world.create_writer(
+            talker, {.topic = std::to_string(topic), .durability = DurabilityKind::transient}));
+    world.run(1s);
+    for (ModelWriter* writer : writers)
+        world.write(*writer, 3);
+    world.run(1s);
+    world.end_application(talker, Ending::farewell);
+    world.start_daemon(1);
+    for (const std::size_t which : {0U, 1U, 0U}) {
+        world.sync();
+        replaces ? world.replace(which) : world.restart_machine(which);
+        world.run(2s);
+        world.start_daemon(which);
+    }
+    world.run(35s);
+    Application& listener = world.start_application(vendor::eprosima);
+    for (const ModelWriter* writer : writers) {
+        const AppReader& reader = world.create_reader(listener, {.topic = writer->data().topic});
+        world.run(1s);
+        CHECK(reader.numbers_of(writer->guid()) == "1 2 3");
+    }
+}
+
+TEST_CASE("replication: a daemon that hears the live writer first fetches its earlier samples") {
+    const bool is_parted = GENERATE(false, true);
+    CAPTURE(is_parted);
+    Servers world;
+    world.start_daemon(0);
+    world.start_daemon(1);
+    world.end_daemon(Ending::farewell, 0);
+    Application& talker = world.start_application(vendor::eclipse);
+    ModelWriter& writer = world.matched_writer(talker);
+    world.write(writer, 3);
+    world.run(1s);
+    if (is_parted) world.cut(0, 1);
+    world.start_daemon(0);
+    REQUIRE(world.run_until([&] { return writer.matched() == 2; }, 10s));
+    world.write(writer, 3);
+    world.run(3s);
+    CHECK(world.is_incomplete(0) == is_parted);
+    CHECK(world.daemon(0).events_of(EventKind::TopicIncomplete) == (is_parted ? 1 : 0));
+    world.restore(0, 1);
+    world.sync();
+    CHECK_FALSE(world.is_incomplete(0));
+    world.end_daemon(Ending::farewell, 1);
+    const AppReader& reader = world.create_reader(world.start_application(vendor::eclipse), {});
+    world.run(5s);
+    CHECK(reader.count() == 6);
+    if (!is_parted) CHECK(reader.numbers_of(writer.guid()) == numbers(1, 6));
+}
+
+TEST_CASE("replication: a reader of a new, preferred daemon gets its history at once") {
+    const Duration delay = GENERATE(0ms, 100ms, 3000ms, 6000ms);
+    CAPTURE(delay.count());
+    Servers world;
+    world.start_daemon(1);
+    Application& talker = world.start_application(vendor::eclipse);
+    ModelWriter& writer = world.matched_writer(talker);
+    world.write(writer, 3);
+    world.run(1s);
+    world.end_application(talker, Ending::farewell);
+    world.start_daemon(0);
+    world.run(delay);
+    const AppReader& reader = world.create_reader(world.start_application(vendor::eclipse), {});
+    CHECK(world.run_until([&] { return reader.count() == 3; }, 3s));
+    world.run(30s);
+    CHECK(reader.numbers_of(writer.guid()) == "1 2 3");
+}
+
+TEST_CASE(
+    "replication: a daemon gets nothing that is confined to another host or outside its rules") {
+    const Confinement confinement =
+        GENERATE(Confinement::none, Confinement::localhost_only, Confinement::discovery_range);
+    const bool has_rule = GENERATE(false, true);
+    Servers world;
+    world.use_hosts(2);
+    world.start_daemon(0);
+    world.run(5s);
+    Application& talker = world.start_application(vendor::eprosima, {.confinement = confinement});
+    world.write_history(talker, 3);
+    world.end_application(talker, Ending::farewell);
+    if (!has_rule) world.config.topics.clear();
+    world.start_daemon(1);
+    world.sync();
+    std::size_t copies = 0;
+    for (const auto& group : world.daemon(1).retained())
+        copies += group.size();
+    CHECK(copies == (confinement == Confinement::none && has_rule ? 3 : 0));
+}
+
+TEST_CASE("replication: answers cost an uninvolved node no packet") {
+    const auto datagrams = [](const EndpointChoice& choice) {
+        Servers world;
+        world.start_daemon();
+        const Application& bystander = world.start_application(vendor::eclipse);
+        Application& listener = world.start_application(vendor::eprosima);
+        for (int readers = 0; readers < 5; ++readers) {
+            world.create_reader(listener, choice);
+            world.run(2s);
+        }
+        CHECK(listener.message_from(world.replay_prefix()).empty() == choice.user_data.empty());
+        return world.sent_to(bystander.locator()).datagrams;
+    };
+    CHECK(datagrams(asking) == datagrams({}));
+}
+
+TEST_CASE("replication: no reader is answered without a sample, while daemons fail in turn",
+          "[replication]") {
+    for (const std::uint64_t seed : chosen_seeds(20)) {
+        CAPTURE(seed);
+        std::mt19937_64 random(seed);
+        const auto any_vendor = [&] { return both_vendors.at(random() % 2); };
+        LinkConditions conditions;
+        conditions.max_delay = 20ms;
+        conditions.loss = seed % 2 == 0 ? 0.05 : 0;
+        Servers world(seed, conditions);
+        world.start_daemon(0);
+        world.start_daemon(1);
+        std::set<SampleId> written;
+        Application* talker = nullptr;
+        ModelWriter* writer = nullptr;
+        const auto write = [&] {
+            if (talker == nullptr) {
+                talker = &world.start_application(any_vendor());
+                writer = &world.matched_writer(*talker);
+                world.run(5s);
+            }
+            world.write(*writer);
+            written.insert({writer->guid(), {writer->last()}});
+            REQUIRE(world.run_until([&] { return writer->kept().contains(writer->last()); }, 60s));
+            if (random() % 2 == 0)
+                world.end_application(*std::exchange(talker, nullptr),
+                                      random() % 2 == 0 ? Ending::killed : Ending::farewell);
+        };
+        for (std::size_t round = 0; round < 4; ++round) {
+            CAPTURE(round);
+            write();
+            world.sync();
+            const std::size_t which = round % 2;
+            world.end_daemon(Ending::killed, which);
+            if (random() % 2 == 0) world.restart_machine(which);
+            if (random() % 3 == 0) world.replace(which);
+            world.run(random() % 3 == 0 ? 35s : 1s);
+            write();
+            CHECK(world.history(any_vendor()) == written);
+            world.start_daemon(which);
+            CHECK(world.history(any_vendor()) == written);
+        }
+        world.run(35s);
+        CHECK_FALSE(world.is_incomplete(0));
+        CHECK_FALSE(world.is_incomplete(1));
+    }
+}
+
+TEST_CASE("replication: a message is read whole or not at all, and may grow") {
+    const Guid source{{{1, 2, 3}}, {0x102}};
+    service::SyncMessage message{1, 2, {3}, 4, {"map", "jobs"}, 0};
+    message.requests = {{5, "jobs", true, {{{0x203}, source}}, {}, {{source, {6}}}}};
+    message.requests[0].held.ranges[source] = {{{1}, {4}}, {{7}, max_sequence_number}};
+    message.replies = {{8, {{{0x303}, true}}, true, 0x8000'0001}};
+    Buffer bytes = service::encode(message);
+    for (std::size_t size = 0; size < bytes.size(); ++size)
+        CHECK_FALSE(service::decode_sync_message(ByteView(bytes).first(size)));
+    CHECK(service::decode_sync_message(bytes) == message);
+    bytes.push_back(9);
+    CHECK(service::decode_sync_message(bytes) == message);
+}
+
+}  // namespace replication_test

@@ -1,0 +1,95 @@
+// durabilityctl sync [COUNT]
+#include "durabilityctl/formats/output.hpp"
+#include "durabilityctl/sources/source.hpp"
+#include "durabilityctl/views/overview.hpp"
+
+#include "base/clock.hpp"
+#include "base/text.hpp"
+#include "control/client.hpp"
+#include "control/transfer_client.hpp"
+
+#include <fmt/format.h>
+
+#include <charconv>
+#include <thread>
+
+namespace durability::ctl {
+
+namespace {
+
+constexpr Duration sync_interval = std::chrono::milliseconds{200};
+
+// Empty: the domain has `wanted` other daemons that have caught up. A daemon that has died looks
+// the same for some seconds, so one counts only if it has announced itself within `waited`.
+std::string why_not_synced(const DomainStatus& domain, std::size_t wanted, Duration waited) {
+    std::size_t ready = 0;
+    std::string others;
+    for (const OtherDaemonStatus& other : domain.other_daemons) {
+        if (other.state == SyncState::caught_up && other.silence < waited) {
+            ++ready;
+        } else {
+            const SyncState state =
+                other.state == SyncState::caught_up ? SyncState::unreachable : other.state;
+            others += fmt::format("; the daemon on {} {}", printable(other.host), describe(state));
+        }
+    }
+    if (ready >= wanted) return {};
+    return fmt::format("{} of {} in domain {} caught up{}",
+                       ready,
+                       counted(wanted, "other daemon"),
+                       domain.domain,
+                       others);
+}
+
+Result<std::string> ask_sync_state(const Arguments& arguments,
+                                   std::size_t wanted,
+                                   Duration waited) {
+    const control::DaemonAddress daemon{socket_path(arguments)};
+    const auto reply = control::ask<ServiceStatus>(
+        daemon.socket_path, control::Request{control::Command::topics}, daemon.timeout);
+    if (!reply) return tl::unexpected(reply.error());
+    bool is_served = false;
+    for (const DomainStatus& domain : reply->data.domains) {
+        if (arguments.domain >= 0 && std::cmp_not_equal(domain.domain, arguments.domain)) continue;
+        is_served = true;
+        if (std::string reason = why_not_synced(domain, wanted, waited); !reason.empty())
+            return reason;
+    }
+    if (is_served) return std::string();
+    return fail(Errc::not_found,
+                fmt::format("the daemon does not serve domain {}", arguments.domain));
+}
+
+}  // namespace
+
+Outcome run_sync(const Arguments& arguments) {
+    std::size_t wanted = 1;
+    if (!arguments.words.empty()) {
+        const std::string& typed = arguments.words.front();
+        const auto [end, error] =
+            std::from_chars(typed.data(), typed.data() + typed.size(), wanted);
+        if (error != std::errc{} || end != typed.data() + typed.size() || wanted == 0)
+            return fail(Errc::invalid_argument,
+                        fmt::format("COUNT is a number of other daemons from 1 on, not {}",
+                                    quote_if_needed(typed)));
+    }
+    const Duration timeout = arguments.timeout.value_or(infinite_duration);
+    const MonoTime start = system_now().mono;
+    for (bool has_explained = false;;) {
+        const Duration waited = system_now().mono - start;
+        const Result<std::string> state = ask_sync_state(arguments, wanted, waited);
+        if (state && state->empty()) return 0;
+        // After a reboot, the daemon may still be starting.
+        if (!state && state.error().code != Errc::unavailable && state.error().code != Errc::io)
+            return with_advice(arguments, state.error());
+        const std::string reason = state ? *state : state.error().text();
+        if (waited >= timeout)
+            return fail(Errc::in_use,
+                        fmt::format("timeout after {}: {}", format_duration(timeout), reason));
+        if (waited > std::chrono::seconds{5} && !std::exchange(has_explained, true))
+            print_error("waiting: " + reason);
+        std::this_thread::sleep_for(sync_interval);
+    }
+}
+
+}  // namespace durability::ctl
