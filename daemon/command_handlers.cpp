@@ -88,6 +88,9 @@ class CommandHandlers final : public control::Handlers {
     void hold(const Request& request, Respond<NoData> respond) override {
         runtime_.ask(request.domain, runtime::StartHold{request.topic}, respond);
     }
+    void sync(const Request& request, Respond<NoData> respond) override {
+        runtime_.ask(request.domain, runtime::StartSync{}, respond);
+    }
     void history(const Request& request, Respond<Histories> respond) override {
         runtime_.ask(request.domain, runtime::Versions{{.topic = request.topic}}, respond);
     }

@@ -66,6 +66,7 @@ constexpr auto command_table = [] {
         entry<GroupCount, &H::adopt>(C::adopt, "adopt", topic, domain),
         entry<GroupCount, &H::dismiss>(C::dismiss, "dismiss", topic, domain),
         entry<NoData, &H::hold>(C::hold, "hold", topic, domain),
+        entry<NoData, &H::sync>(C::sync, "sync", none, domain),
         entry<PendingOptions, &H::pending>(C::pending, "pending"),
         entry<Histories, &H::history>(C::history, "history", topic, domain),
         entry<Histories, &H::pin>(C::pin, "pin", topic, domain | number),

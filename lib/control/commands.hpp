@@ -34,6 +34,7 @@ enum class Command : std::uint8_t {
     adopt,
     dismiss,
     hold,
+    sync,
     pending,
     history,
     pin,
@@ -119,6 +120,7 @@ class Handlers {
     virtual void adopt(const Request& request, Respond<GroupCount> respond) = 0;
     virtual void dismiss(const Request& request, Respond<GroupCount> respond) = 0;
     virtual void hold(const Request& request, Respond<NoData> respond) = 0;
+    virtual void sync(const Request& request, Respond<NoData> respond) = 0;
     virtual void pending(const Request& request, Respond<PendingOptions> respond) = 0;
     virtual void history(const Request& request, Respond<Histories> respond) = 0;
     virtual void pin(const Request& request, Respond<Histories> respond) = 0;

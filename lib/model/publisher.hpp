@@ -102,6 +102,8 @@ struct Publisher {
     // A publisher on another host has replaced these samples, which the fleet had delivered. They
     // stay for confined readers until its next delivery.
     bool is_displaced{false};
+    // Another daemon has sent samples up to this number, so their arrival does not order them.
+    SequenceNumber copied_through{0};
 
     [[nodiscard]] bool is_live() const { return end == End::none; }
     [[nodiscard]] WriterClock clock() const {

@@ -153,6 +153,11 @@ Result<std::uint64_t> Dismiss::conclude(Outcome sum) const {
     return topic_not_found("dismiss", topic, "no such topic is incomplete");
 }
 
+void StartSync::run(DomainRuntime& domain, const Done<Outcome>& done) {
+    domain.change_service([](auto& service) { service.start_sync(system_now()); });
+    done(Outcome{});
+}
+
 void StartHold::run(DomainRuntime& domain, const Done<Outcome>& done) const {
     domain.change_service([&](auto& service) { service.start_hold(topic, system_now()); });
     done(Outcome{});

@@ -84,6 +84,12 @@ struct Dismiss {
     Result<Outcome> conclude(Outcome sum) const;
 };
 
+// Has this daemon and the others compare all topics.
+struct StartSync {
+    using Outcome = std::monostate;
+    static void run(DomainRuntime& domain, const Done<Outcome>& done);
+};
+
 // Starts the topic's `hold`, as its first reader would.
 struct StartHold {
     using Outcome = std::monostate;

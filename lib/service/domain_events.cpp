@@ -273,7 +273,7 @@ void DomainService::take_copies(Now now) {
     for (const CopiedSource& copied : ingest_->recorder().take_copied()) {
         if (const ServedGroup* group = groups_.find(copied.group))
             ingest_->writers().on_copied(*group, copied.source, now);
-        if (copied.is_missed) replay_->on_copied(copied);
+        if (copied.last_missed.value != 0) replay_->on_copied(copied);
     }
 }
 

@@ -179,7 +179,7 @@ std::vector<TopicEffect> DomainService::reload(Config next, Now now) {
     const Config before = std::exchange(options_.config, std::move(next));
     services_->set_priority(config().replay.priority);
     std::vector<TopicEffect> effects = topics_->reload(before, now);
-    replication_->on_reload(now.mono);
+    start_sync(now);
     if (announced()) launches_->start(now.mono);
     for (const auto& [guid, writer] : participants_[Side::ingest]->sedp().writers())
         report_missed_name(context_, writer, now);
@@ -211,6 +211,10 @@ Result<std::uint64_t> DomainService::dismiss(const std::string& topic, MonoTime 
         return fail(Errc::unavailable, "the domain is restarting; try again");
     backup_->dismiss(topic, now);
     return ingest_->losses().dismiss(topic);
+}
+
+void DomainService::start_sync(Now now) {
+    replication_->compare_all(now.mono);
 }
 
 void DomainService::start_hold(const std::string& topic, Now now) {

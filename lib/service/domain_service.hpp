@@ -138,6 +138,8 @@ class DomainService {
     [[nodiscard]] Result<std::uint64_t> dismiss(const std::string& topic, MonoTime now);
     // Starts the rule's `hold`, unless a reader has done so.
     void start_hold(const std::string& topic, Now now);
+    // No other daemon counts as caught up until it has all that is stored now.
+    void start_sync(Now now);
     // See TopicManager::adopt().
     [[nodiscard]] Result<std::uint64_t> adopt(const std::string& topic, Now now);
 

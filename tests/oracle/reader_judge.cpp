@@ -138,7 +138,8 @@ class ReaderJudge {
 
     // The last value of a table's disposed row comes in one sample with a dispose.
     [[nodiscard]] bool is_sent_with_dispose(const Sample& sample) const {
-        if (!sample.is_write_dispose || topic_.keys == 0 || topic_.depth != 1) return false;
+        const bool is_history = topic_.depth != 1 && model_.is_kept(sample.operation);
+        if (!sample.is_write_dispose || topic_.keys == 0 || is_history) return false;
         for (std::size_t other = 0; other < model_.scenario.operations.size(); ++other) {
             if (model_.instance_of(other) == model_.instance_of(sample.operation) &&
                 model_.disposes(other) && model_.written(other) <= sample.at &&

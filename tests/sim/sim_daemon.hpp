@@ -61,6 +61,7 @@ class SimDaemon {
     void unreachable(service::Side side, const Locator& locator, Now now) {
         service_->unreachable(side, locator, now);
     }
+    void start_sync(Now now) { service_->start_sync(now); }
     void turn(Now now);
     [[nodiscard]] MonoTime next_deadline() const;
     [[nodiscard]] std::optional<rtps::Transmit> next_transmit(service::Side side);

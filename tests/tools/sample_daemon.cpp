@@ -266,6 +266,7 @@ std::string sample_answer(const control::Request& request) {
         case Command::adopt:
         case Command::dismiss:
         case Command::hold:
+        case Command::sync:
             return reply("{}");
         case Command::feed:
         case Command::get:

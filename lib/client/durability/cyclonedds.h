@@ -327,7 +327,7 @@ static inline dds_return_t durability_wait_until_stored_by(durability_service* s
             return reviewed < 0 ? reviewed : waited;
         if (service->count == 0) return DDS_RETCODE_PRECONDITION_NOT_MET;
         const size_t present = is_acknowledged ? service->count : answers.count - answers.late;
-        if (present > 0 && present + answers.late >= daemons) break;
+        if (present + answers.late >= (daemons > 0 ? daemons : 1)) break;
         spent = ddsrt_time_monotonic().v - start.v;
         if (spent >= timeout) return DDS_RETCODE_TIMEOUT;
         if (service->may_ask && answers.question == 0 &&

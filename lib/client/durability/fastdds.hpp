@@ -109,7 +109,7 @@ enum class History {
     timeout,      // not known; another call asks again
     unsupported,  // the daemon is too old
     unavailable,  // the daemon cannot serve this reader; see `durabilityctl explain`
-    bad_reader,   // null, BEST_EFFORT or VOLATILE
+    bad_reader,   // null, BEST_EFFORT, VOLATILE, or EXCLUSIVE with depth 1
 };
 
 // The daemons as the endpoints of one participant see them. Fast DDS before 3.2 shows matched
@@ -152,7 +152,7 @@ class Service : public fast_dds::DomainParticipantListener {
             await_readers(*writer, waited, evidence);
             const Tally tally = count_daemons(id, evidence, waited);
             if (tally.storing == 0) return Wait::interrupted;
-            if (tally.present > 0 && tally.present + tally.late >= daemons) break;
+            if (tally.present + tally.late >= std::max<size_t>(daemons, 1)) break;
             if (waited >= std::max(timeout, evidence.trusted_from)) return Wait::timeout;
             if (!has_asked && (evidence.is_acknowledged || waited >= grace)) {
                 evidence.question = ask(*writer, 1);
@@ -272,13 +272,23 @@ class Service : public fast_dds::DomainParticipantListener {
             return 0;
         fast_dds::DataWriterQos qos = writer.get_qos();
         detail::hasten_heartbeats(qos);
-        const uint64_t question = detail::put_question(qos, DURABILITY_WRITER_MARK, step, report);
+        // The daemon must know that a report hides no evicted sample. The other mark is set by
+        // then.
+        const bool is_log =
+            report != nullptr && qos.history().kind == fast_dds::KEEP_ALL_HISTORY_QOS;
+        const char* const mark = is_log ? "durabilityd=keep_all;" : DURABILITY_WRITER_MARK;
+        const uint64_t question = detail::put_question(qos, mark, step, report);
         return detail::is_ok(writer.set_qos(qos)) ? question : 0;
     }
 
     uint64_t ask(fast_dds::DataReader& reader) {
         const std::lock_guard<std::mutex> lock(qos_mutex_);
         fast_dds::DataReaderQos qos = reader.get_qos();
+        // Fast DDS would evict the owner's unread value for the daemon's copy, and then reject
+        // that.
+        if (qos.ownership().kind == fast_dds::EXCLUSIVE_OWNERSHIP_QOS &&
+            qos.history().kind == fast_dds::KEEP_LAST_HISTORY_QOS && qos.history().depth == 1)
+            return 0;
         const uint64_t question = detail::put_question(qos, DURABILITY_READER_MARK, 1, nullptr);
         return detail::is_durable(qos) && detail::is_ok(reader.set_qos(qos)) ? question : 0;
     }

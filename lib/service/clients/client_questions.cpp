@@ -102,10 +102,10 @@ std::string_view ClientQuestions::judge_writer(const Guid& guid, Question& quest
     const SourceWriter& writer = group->writers.at(guid);
     if (parts_.ingest.losses().concerns(group->meta.key, writer.source))
         return replication_.is_fetching(group->meta.key.topic, now) ? "" : verdict_partial;
-    // What a TRANSIENT_LOCAL writer has dropped before its match is no loss, but a history lacks
-    // it.
-    const bool has_gap = writer.last_skipped.value > 0 && is_history(*group);
-    return has_gap && !replication_.has_peers() ? verdict_partial : verdict_complete;
+    // What a TRANSIENT_LOCAL writer has dropped before its match counts as no loss.
+    const bool has_gap = writer.data.qos.durability == DurabilityKind::transient_local &&
+                         writer.last_skipped > writer.stored_through && is_history(*group);
+    return has_gap ? verdict_partial : verdict_complete;
 }
 
 std::string_view ClientQuestions::judge_reader(const Guid& guid,

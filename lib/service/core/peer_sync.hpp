@@ -18,6 +18,8 @@ class PeerSync {
     [[nodiscard]] virtual bool has_peers() const { return false; }
     // The other daemons may have samples of the topic that this one lacks.
     virtual void fetch(const std::string& /*topic*/, MonoTime /*now*/) {}
+    // Just after the start, a fetch of the topic is due from the daemons that are yet to be found.
+    virtual void expect_peers(const std::string& /*topic*/) {}
     // This daemon may have samples of the topic that the others lack.
     virtual void announce_change(const std::string& /*topic*/) {}
     // Whether a fetch that was due at `time` is still making progress. MonoTime::min() stands for

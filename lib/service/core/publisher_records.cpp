@@ -25,6 +25,13 @@ void save_publisher(Context& context,
         context.save(store::RecordType::displaced, source, {1});
     if (!publisher.is_displaced && before.is_displaced)
         context.erase(store::RecordType::displaced, source);
+    if (publisher.copied_through > before.copied_through) {
+        Buffer value;
+        ByteWriter(value).i64(publisher.copied_through.value);
+        context.save(store::RecordType::copied, source, std::move(value));
+    }
+    if (publisher.copied_through < before.copied_through)
+        context.erase(store::RecordType::copied, source);
     context.save(store::RecordType::publisher, source, encode(publisher));
     if (!publisher.is_imported && before.is_imported)
         context.erase(store::RecordType::imported, source);
@@ -47,6 +54,8 @@ void erase_publisher(Context& context,
         context.erase(store::RecordType::imported, source);
     if (removed.is_displaced && !kept.is_displaced)
         context.erase(store::RecordType::displaced, source);
+    if (removed.copied_through.value != 0 && kept.copied_through.value == 0)
+        context.erase(store::RecordType::copied, source);
     if (removed.location.scope != Scope{} && kept.location.scope == Scope{})
         context.erase(store::RecordType::scope, source);
     if (!encode_ipv6(removed.location).empty() && encode_ipv6(kept.location).empty())
@@ -67,6 +76,8 @@ void restore_extension(const store::Record& record, std::map<Guid, PublisherLife
     }
     if (const auto source = source_of_key(store::RecordType::displaced, record.key))
         lives[*source].publisher.is_displaced = true;
+    if (const auto source = source_of_key(store::RecordType::copied, record.key))
+        lives[*source].publisher.copied_through = {ByteReader(record.value).i64()};
 }
 
 Publisher with_extensions(Publisher decoded, const Publisher& known) {
@@ -74,6 +85,7 @@ Publisher with_extensions(Publisher decoded, const Publisher& known) {
     apply_ipv6(decoded.location, encode_ipv6(known.location));
     decoded.is_imported = known.is_imported;
     decoded.is_displaced = known.is_displaced;
+    decoded.copied_through = known.copied_through;
     return decoded;
 }
 

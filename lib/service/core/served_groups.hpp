@@ -52,7 +52,7 @@ struct SourceWriter {
     bool is_order_reported{false};            // by OrderUnverified
     bool is_keyless{false};            // it sent samples of which only the type says the instance
     SequenceNumber last_unregister{};  // the greatest number of such an operation
-    SequenceNumber stored_at_match{};  // the store needed no number up to this one
+    SequenceNumber stored_through{};   // an earlier run or copies have given the store these
     SequenceNumber last_skipped{};     // the end of the last gap above that
     RelayedSamples relayed;            // in this run
     WriterSets sets;

@@ -367,7 +367,15 @@ void SourceTable::on_autodisposed(const Guid& source, SequenceNumber last) {
 
 void SourceTable::on_restarted(const Guid& source, Arrival last) {
     if (contains(source))
-        update(source, [&](Publisher& publisher) { publisher.restarted_after = last; });
+        update(source, [&](Publisher& publisher) {
+            publisher.restarted_after = last;
+            publisher.copied_through = {};
+        });
+}
+
+void SourceTable::on_copied(const SampleId& last) {
+    if (contains(last.writer) && of(last.writer).copied_through < last.number)
+        update(last.writer, [&](Publisher& publisher) { publisher.copied_through = last.number; });
 }
 
 WriteOrder SourceTable::on_write(const Guid& source, Timestamp written) {

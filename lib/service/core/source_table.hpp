@@ -143,6 +143,7 @@ class SourceTable {
     void on_autodisposed(const Guid& source, SequenceNumber last);
     // The source has begun its sequence numbers anew; `last` is the last arrival before that.
     void on_restarted(const Guid& source, Arrival last);
+    void on_copied(const SampleId& last);  // see Publisher::copied_through
     // Ranks a sample that has just been received, and sets PublisherLife::last_write.
     WriteOrder on_write(const Guid& source, Timestamp written);
     // Takes `count` values of WriteOrder::received, and returns the one before them.

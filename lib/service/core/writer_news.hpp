@@ -26,7 +26,7 @@ struct CopiedSource {
     Guid source;
     GuidPrefix daemon;  // its replay participant
     MonoTime since{};
-    bool is_missed{false};  // false: the copies have only overtaken those of the live writer
+    SequenceNumber last_missed{};  // 0: the copies have only overtaken those of the live writer
 };
 
 // A recorded writer said goodbye, closed its port, or let its lease expire.

@@ -55,13 +55,29 @@ MonoTime earliest_time(const SourceWriter& source, Timestamp written, Now now) {
     return now.mono - std::max(age, Timing::periodic_repair);
 }
 
+constexpr std::size_t most_recent_copies = 4'096;
+
+// A live writer's gap is no loss as far as copies have filled it. Under KEEP_LAST, the numbers
+// between them are replaced. Returns whether that writer sends the sample too.
+bool note_copy_of_live(ServedGroup& group, const SampleId& copy) {
+    bool is_sent = false;
+    for (auto& [guid, writer] : group.writers) {
+        if (writer.source != copy.writer) continue;
+        is_sent = is_sent || writer.last_skipped < copy.number;
+        if (copy.number == next(writer.stored_through) ||
+            group.meta.contract.history == ContractHistory::keep_last)
+            writer.stored_through = std::max(writer.stored_through, copy.number);
+    }
+    return is_sent;
+}
+
 }  // namespace
 
 void Recorder::take(ServedGroup& group,
                     SourceWriter& source,
                     rtps::ReceivedSample& sample,
                     Now now) {
-    if (sample.irrelevant && sample.number <= source.stored_at_match)
+    if (sample.irrelevant && !sample.too_large && sample.number <= source.stored_through)
         return pass(group.handle, sample);
     if (sample.irrelevant) return skip(group, source, sample, now);
     const SampleVerdict verdict =
@@ -174,10 +190,11 @@ void Recorder::take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now n
         known = copied_.insert(known, {group.handle, source, sample.writer.prefix, now.mono});
         note_copy(group, source, sample.writer.prefix, now);
     }
-    const auto sends_it = [&](const auto& entry) {
-        return entry.second.source == source && entry.second.last_skipped < verdict.meta.id.number;
-    };
-    known->is_missed = known->is_missed || std::ranges::none_of(group.writers, sends_it);
+    if (!note_copy_of_live(group, verdict.meta.id))
+        known->last_missed = std::max(known->last_missed, verdict.meta.id.number);
+    if (now.mono > std::exchange(copies_compete_until_, after(now.mono, Timing::rediscovery)))
+        recent_copies_.clear();
+    if (recent_copies_.size() < most_recent_copies) recent_copies_.insert(source);
     group.missed.on_copy(verdict.meta.id);
     if (!group.has_writer_of(source))
         publishers_.on_sample(group, verdict.meta, sample.payload.view());
@@ -207,6 +224,8 @@ void Recorder::note_copy(ServedGroup& group,
 
 std::vector<CopiedSource> Recorder::take_copied() {
     if (!batch_.empty()) return {};
+    for (const CopiedSource& copied : copied_)
+        publishers_.sources().on_copied({copied.source, copied.last_missed});
     return std::exchange(copied_, {});
 }
 
@@ -250,7 +269,8 @@ Duration Recorder::clock_error(const ServedGroup& group,
 
 std::vector<SampleId> Recorder::rivals_of(const ServedGroup& group,
                                           const SourceWriter& source,
-                                          const Guid& author) {
+                                          const Guid& author,
+                                          MonoTime now) const {
     std::vector<SampleId> rivals;
     if (author != source.source || !source.first_samples.is_catching_up()) return rivals;
     for (const auto& [guid, other] : group.writers) {
@@ -258,6 +278,11 @@ std::vector<SampleId> Recorder::rivals_of(const ServedGroup& group,
                                 discovery::have_same_host(source.location, other.location);
         if (source.first_samples.yields_to(other.first_samples, share_host, group.opened))
             rivals.push_back({other.source, other.first_samples.first_number()});
+    }
+    // Timestamps would also decide if the copies had arrived after this backlog.
+    if (now > copies_compete_until_) return rivals;
+    for (const Guid& other : group.authors) {
+        if (recent_copies_.contains(other)) rivals.push_back({other, {}});
     }
     return rivals;
 }
@@ -306,7 +331,7 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
         const WallTime written = to_wall_time(sample.meta.source_timestamp);
         if (error == infinite_duration) {
             check_order(group, source, written, now);
-            rivals = rivals_of(group, source, sample.meta.id.writer);
+            rivals = rivals_of(group, source, sample.meta.id.writer, now.mono);
         }
         group.last_written = std::max(group.last_written, written);
     }

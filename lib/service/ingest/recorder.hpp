@@ -90,9 +90,10 @@ class Recorder {
                                        const SetMember& sample,
                                        MonoTime now);
     // For the writer's last sample, which `author` wrote; see store::AppendBatch::Entry::rivals.
-    [[nodiscard]] static std::vector<SampleId> rivals_of(const ServedGroup& group,
-                                                         const SourceWriter& source,
-                                                         const Guid& author);
+    [[nodiscard]] std::vector<SampleId> rivals_of(const ServedGroup& group,
+                                                  const SourceWriter& source,
+                                                  const Guid& author,
+                                                  MonoTime now) const;
     // For a sample that is ordered by its arrival: reports if its timestamp disagrees.
     void check_order(const ServedGroup& group, SourceWriter& source, WallTime written, Now now);
     void hold(SourceWriter& source, ServedGroup& group, SetMember member);
@@ -118,6 +119,8 @@ class Recorder {
     std::vector<CopiedSource> copied_;
     std::set<Guid> streams_;
     std::set<Guid> unstored_;
+    std::set<Guid> recent_copies_;  // their sources
+    MonoTime copies_compete_until_{MonoTime::min()};
     std::uint64_t samples_taken_{0};
 };
 

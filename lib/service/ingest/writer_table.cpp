@@ -185,7 +185,8 @@ const discovery::EndpointData* WriterTable::on_resumed(const store::WriterResume
     const bool is_same =
         !resumed.is_exact && sources_.of(writer.source).endpoint == writer.data.guid;
     const bool is_checked = writer.is_resumed && writer.source != writer.data.guid && !is_same;
-    writer.stored_at_match = is_checked ? SequenceNumber{} : resumed.writer.last_safe;
+    writer.stored_through =
+        is_checked ? SequenceNumber{} : std::max(writer.stored_through, resumed.writer.last_safe);
     if (is_checked) checks_.insert_or_assign(writer.data.guid, IncarnationCheck(resumed));
     match(
         group, writer, is_relayed || is_checked ? SequenceNumber{} : resumed.writer.last_safe, now);
@@ -243,16 +244,20 @@ void WriterTable::on_copied(const ServedGroup& group, const Guid& source, Now no
     retire(group, source, now);
 }
 
-bool WriterTable::delay(const ServedGroup& group,
+bool WriterTable::delay(ServedGroup& group,
                         SourceWriter& source,
                         rtps::ReceivedSample& sample,
                         Now now) {
     const bool is_gap =
-        sample.irrelevant && !sample.too_large && sample.number > source.stored_at_match;
+        sample.irrelevant && !sample.too_large && sample.number > source.stored_through;
     if (is_gap) source.last_skipped = sample.number;
     PeerSync& peers = *context_.peer_sync;
     const std::string& topic = group.meta.key.topic;
-    if (peers.has_peers() && group.policy.is_shared_with_daemons) {
+    const bool is_new_here =
+        is_gap && !source.has_written && group.origin != ServedGroup::Origin::store &&
+        discovery::forgets_acknowledged(source.data.vendor, source.data.qos.durability);
+    if ((peers.has_peers() || is_new_here) && group.policy.is_shared_with_daemons) {
+        if (is_new_here) peers.expect_peers(topic);
         // A value's later gaps are only what the writer itself has replaced.
         const bool fetches = is_gap && (is_history(group) || !source.has_written);
         if (fetches) peers.fetch(topic, now.mono);
@@ -263,6 +268,9 @@ bool WriterTable::delay(const ServedGroup& group,
             delayed_.delay(topic, now.mono);
     }
     if (!delayed_.delays(topic)) return false;
+    // Replay keeps its doubts only about sources that have written.
+    if (!sample.irrelevant && !group.authors.contains(source.source))
+        parts_.publishers.on_first_write(group, source, describe(source), now.mono);
     delayed_.add(topic, std::move(sample), now);
     return true;
 }
@@ -569,7 +577,7 @@ void WriterTable::forget_numbers(ServedGroup& group, SourceWriter& source) {
     record_delayed(group.meta.key.topic);
     parts_.recorder.submit();
     checks_.erase(writer);
-    source.last_unregister = source.stored_at_match = source.last_skipped = {};
+    source.last_unregister = source.stored_through = source.last_skipped = {};
     group.missed.forget(source.source);
     parts_.losses.on_abandoned(group, source.source);
     source.has_restarted = true;

@@ -117,7 +117,7 @@ class WriterTable {
 
   private:
     // True: the sample waits for a fetch from other daemons.
-    [[nodiscard]] bool delay(const ServedGroup& group,
+    [[nodiscard]] bool delay(ServedGroup& group,
                              SourceWriter& source,
                              rtps::ReceivedSample& sample,
                              Now now);

@@ -104,8 +104,15 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
     const bool is_requested = reader.has_request(RequestProgress::Phase::open);
     const bool has_lacks = !reader.settling.doubts().lacks.empty();
 
-    // Every round waits for the reader, and for the writers that the daemon knows.
+    // Every round waits for the reader. Another daemon orders values itself, and delays its
+    // acknowledgements until it has them.
     Circumstances result = reader_readiness(scope);
+    if (reader.only_on_request) {
+        result.publisher_until = scope.facts.hold_until(group, reader);
+        return result;
+    }
+
+    // An application's round waits for the writers that the daemon knows.
     result.answers_until =
         reader.settling.answers_until(scope, may_be_outdated || is_requested || !order.empty());
     result.returning_until = known_writers_until(scope);

@@ -236,17 +236,24 @@ HistoryAnswer Delivery::answer_for(const Guid& reader) const {
     if (!late.asked || late.asked->phase != RequestProgress::Phase::served)
         return HistoryAnswer::pending;
     if (late.asked->is_unable) return HistoryAnswer::unable;
+    // A live writer's older value would evict an unread newer one. Fast DDS compares timestamps.
+    const bool evicts = late.data.vendor != vendor::eprosima && !late.is_daemon() &&
+                        late.data.qos.history.kind == HistoryKind::keep_last;
+    if (evicts && late.settling.awaits_older_values(group_.authors)) return HistoryAnswer::pending;
     // The newest values may still have to be repeated.
     const bool is_final = late.state == State::done && late.settling.doubts().order.sent.empty();
     return is_final ? HistoryAnswer::complete : HistoryAnswer::pending;
 }
 
 bool Delivery::is_unable(const LateReader& reader) const {
-    if (reader.decision.count(Verdict::live_writer) > 0) return true;
+    const Decision& decision = reader.decision;
+    for (const Verdict skip : {Verdict::live_writer, Verdict::unrecorded, Verdict::missed}) {
+        if (decision.count(skip) > 0) return true;
+    }
     const auto is_volatile = [](const auto& entry) { return !entry.second.wants_history(); };
-    const bool needs_siblings = reader.shares_position() && !reader.decision.owed.empty() &&
+    const bool needs_siblings = reader.shares_position() && !decision.owed.empty() &&
                                 (reader.request.is_resend_only || !reader.asks_for_history());
-    return (reader.request.spares_sibling && reader.decision.count(Verdict::superseded) > 0) ||
+    return (reader.request.spares_sibling && decision.count(Verdict::superseded) > 0) ||
            (needs_siblings && std::ranges::any_of(readers_, is_volatile));
 }
 

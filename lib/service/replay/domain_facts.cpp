@@ -109,6 +109,7 @@ WriterState recorded_state(const ServedGroup& group,
                            const LateReader& reader) {
     WriterState state{group.handle, group.last_written};
     state.is_copy = publisher.origin == Publisher::Origin::copied;
+    state.copied_through = publisher.copied_through;
     state.is_observed = is_observed(group);
     state.clock = publisher.clock();
     state.restarted_after = publisher.restarted_after;

@@ -101,8 +101,12 @@ void add_share(const ReaderScope& scope, const Guid& guid, const Pair& pair, Rou
         share.fence = pair.held().last;
     if (pair.is_ahead(evidence) && (own == nullptr || !scope.group.is_outranked(*own)))
         input.gaps.unstored.push_back({source, pair.held().last});
-    if (!scope.decider().expect_history(scope, {pair, evidence, own}, share) || own == nullptr)
-        return;
+    if (!scope.decider().expect_history(scope, {pair, evidence, own}, share)) return;
+    const bool may_have_holes = scope.group.meta.key.keyed && !input.rule.drops_older();
+    // The depth of a writer that has ended since its answer is no longer known.
+    if (own == nullptr && may_have_holes && scope.group.authors.contains(source))
+        input.sparse_writers.try_emplace(source, WriterDepth{}, SequenceRange{});
+    if (own == nullptr) return;
 
     const EndpointQos& qos = own->data.qos;
     share.outranks_daemon = qos.ownership == OwnershipKind::exclusive && qos.ownership_strength > 0;
@@ -114,7 +118,7 @@ void add_share(const ReaderScope& scope, const Guid& guid, const Pair& pair, Rou
     // The samples that are still on their way are no holes in the store.
     SequenceRange received = pair.held();
     if (pair.is_ahead(evidence)) received.last = evidence.received;
-    if (depth && scope.group.meta.key.keyed && !input.rule.drops_older())
+    if (depth && may_have_holes)
         input.sparse_writers.insert_or_assign(source, HeldSamples(*depth, received));
 }
 

@@ -112,7 +112,14 @@ void Replay::on_writer_answered(const Guid& writer, SequenceRange held, Now now)
 
 void Replay::on_writer_ended(const EndedWriter& ended, Now now) {
     probe_readers(*ended.group, now);
-    if (ended.group->authors.contains(ended.source)) tell_daemons(*ended.group);
+    // Until the lease of a crashed writer ends, each probe reports the crash again.
+    const bool is_news = reported_crashes_.insert(ended.writer).second;
+    std::erase_if(reported_crashes_, [this](const Guid& writer) {
+        return context_.groups.of_writer(writer) == nullptr;
+    });
+    if ((is_news || !reported_crashes_.contains(ended.writer)) &&
+        ended.group->authors.contains(ended.source))
+        tell_daemons(*ended.group);
     for (Delivery* delivery : deliveries_.wake_topic(ended.group->meta.key.topic))
         delivery->on_writer_ended(ended, now.mono);
 }
@@ -173,6 +180,8 @@ void Replay::on_delivery_report(const discovery::EndpointData& writer, SequenceN
     const ServedGroup* const group = context_.groups.of_writer(writer.guid);
     if (group == nullptr) return;
     const discovery::DeliveryReport report = discovery::delivery_report_of(writer);
+    const bool may_evict =
+        depth_of(writer) && !discovery::has_mark(writer, "durabilityd=keep_all;");
     for (const Guid& guid : report.readers) {
         Delivery* const delivery = deliveries_.find(group->replay.guid.entity, guid);
         if (delivery == nullptr) continue;
@@ -180,7 +189,7 @@ void Replay::on_delivery_report(const discovery::EndpointData& writer, SequenceN
         const LateReader& reader = delivery->readers().at(guid);
         if (reader.data.qos.reliability != ReliabilityKind::reliable ||
             reader.data.disable_positive_acks || !reader.asks_for_history() ||
-            (depth_of(writer) && !reader.rule.drops_older()))
+            (may_evict && !reader.rule.drops_older()))
             continue;
         delivery->settling(guid).on_receipt(
             group->writers.at(writer.guid).source,

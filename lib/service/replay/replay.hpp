@@ -132,6 +132,7 @@ class Replay {
     std::unordered_map<std::uint64_t, DeliveryKey> tickets_;
     std::set<Guid> probes_;
     std::vector<CopiedSource> copied_;  // until their daemon's replay participant is known
+    std::set<Guid> reported_crashes_;   // the writers of which the other daemons were told
     // The groups whose readers were probed a moment ago, and whether samples have come since.
     std::unordered_map<GroupHandle, bool> written_;
     Deadlines<GroupHandle> next_probe_;

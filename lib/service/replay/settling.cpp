@@ -269,8 +269,10 @@ void Settling::on_sent(const LateReader& sender,
     if (is_outdated || (!input.rule.drops_older() && input.reader.has_other_input))
         order.samples_taken.reset();
     // Another writer's value can be newer although it arrived earlier, as before an autodispose.
-    order.first_sent =
-        is_outdated || input.writers.size() > 1 ? 0 : std::min(order.first_sent, value.arrival);
+    // So can the same writer's, in a log whose gap another daemon has filled.
+    const bool is_unordered =
+        input.writers.size() > 1 || (!input.gaps.evicts && input.reader.has_other_input);
+    order.first_sent = is_outdated || is_unordered ? 0 : std::min(order.first_sent, value.arrival);
     order.summary = std::min(order.summary, sender.decision.unordered_after);
     const std::uint64_t series = input.rule.series_of(value.instance, value.id.writer);
     if (const auto last = order.sent.find(series); last != order.sent.end()) {
@@ -484,6 +486,14 @@ MonoTime Settling::next_deadline(const Timing& timing) const {
 bool Settling::has_open_window() const {
     return std::ranges::any_of(pairs_, [](const auto& one) {
         return one.second.is_active() && one.second.answer() != Pair::Answer::none;
+    });
+}
+
+bool Settling::awaits_older_values(const std::set<Guid>& sources) const {
+    return !doubts_.order.empty() || std::ranges::any_of(pairs_, [&](const auto& one) {
+        const Pair& pair = one.second;
+        return pair.is_active() && pair.answer() != Pair::Answer::none && pair.window().competes &&
+               !pair.held().empty() && sources.size() > sources.count(pair.traits.source);
     });
 }
 

@@ -78,6 +78,8 @@ class Settling {
     [[nodiscard]] bool has_record() const { return has_record_; }
     [[nodiscard]] bool is_reader_silent() const { return silent_since_ != MonoTime::max(); }
     [[nodiscard]] bool has_open_window() const;
+    // Whether the history of a live writer may still follow the values of those sources, or has.
+    [[nodiscard]] bool awaits_older_values(const std::set<Guid>& sources) const;
     // Whether no window is open and no doubt is left.
     [[nodiscard]] bool is_settled() const { return doubts_.empty() && !has_open_window(); }
     // For the status: what the reader may lack although no doubt was raised. Empty: nothing.

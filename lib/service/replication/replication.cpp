@@ -39,11 +39,12 @@ void Replication::on_listed(const store::SamplesListed& listed) {
 }
 
 // A change without a name stands for all topics.
-void Replication::on_reload(MonoTime now) {
+void Replication::compare_all(MonoTime now) {
     ++own_.last_change;
     own_.changes.clear();
     for (auto& [peer, session] : sessions_)
         session.list_topics(now);
+    if (!sessions_.empty()) due_ = MonoTime::min();
 }
 
 bool Replication::tick(Now now) {
@@ -51,7 +52,12 @@ bool Replication::tick(Now now) {
         own_.last_announcement = parts_.replay_side.sedp().last_publication();
     const bool probes = now.mono >= next_probe_;
     bool has_ended = false;
-    due_ = MonoTime::max();
+    discovered_ = std::min(discovered_, after(now.mono, Timing::peer_rediscovery));
+    if (now.mono >= discovered_ || !sessions_.empty()) {
+        discovered_ = MonoTime::min();
+        has_ended = !std::exchange(early_topics_, {}).empty();
+    }
+    due_ = early_topics_.empty() ? MonoTime::max() : discovered_;
     for (auto& [peer, session] : sessions_) {
         has_ended = session.step(own_, now) || has_ended;
         if (!session.is_busy() || !session.is_reachable()) continue;
@@ -77,6 +83,10 @@ void Replication::fetch(const std::string& topic, MonoTime now) {
     }
 }
 
+void Replication::expect_peers(const std::string& topic) {
+    if (discovered_ != MonoTime::min()) early_topics_.insert(topic);
+}
+
 void Replication::announce_change(const std::string& topic) {
     constexpr std::size_t most_changes = 16;
     ++own_.last_change;
@@ -88,8 +98,9 @@ void Replication::announce_change(const std::string& topic) {
 }
 
 bool Replication::is_fetching(const std::string& topic, MonoTime time) const {
-    return std::ranges::any_of(
-        sessions_, [&](const auto& one) { return one.second.is_fetching(topic, time); });
+    return early_topics_.contains(topic) || std::ranges::any_of(sessions_, [&](const auto& one) {
+               return one.second.is_fetching(topic, time);
+           });
 }
 
 bool Replication::may_have_more(const discovery::EndpointData& reader, MonoTime time) const {
@@ -106,6 +117,13 @@ bool Replication::may_have_more(const discovery::EndpointData& reader, MonoTime 
             return parts_.context.groups.of_topic(reader.topic).empty() &&
                    std::ranges::any_of(parts_.replay_side.sedp().of_topic(reader.topic), is_its);
         }
+        // A host that has lost its store returns under another identity.
+        const auto is_successor = [&](const auto& other) {
+            return other.second.is_reachable() &&
+                   daemons_.at(other.first).host == entry.second.host;
+        };
+        if (!session->second.is_reachable() && std::ranges::any_of(sessions_, is_successor))
+            return false;
         // A daemon on the reader's host may have samples that do not leave that host.
         const bool is_nearer = !location.is_local && discovery::have_same_host(there, location);
         return (is_nearer && session->second.is_reachable()) ||

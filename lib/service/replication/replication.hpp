@@ -15,14 +15,15 @@ class Replication final : public PeerSync {
     // The replay participant's events.
     void on_event(const participant::ParticipantEvent& event, MonoTime now);
     void on_listed(const store::SamplesListed& listed);
-    // The rules have changed, and with them what is to be fetched and offered.
-    void on_reload(MonoTime now);
+    // This daemon and each other one fetch all topics from each other.
+    void compare_all(MonoTime now);
     // Once per turn, when the stored groups are open. Returns whether a fetch has ended.
     bool tick(Now now);
     [[nodiscard]] MonoTime next_deadline() const { return due_; }
 
     [[nodiscard]] bool has_peers() const override;
     void fetch(const std::string& topic, MonoTime now) override;
+    void expect_peers(const std::string& topic) override;
     void announce_change(const std::string& topic) override;
     [[nodiscard]] bool is_fetching(const std::string& topic, MonoTime time) const override;
 
@@ -37,6 +38,8 @@ class Replication final : public PeerSync {
     SyncMessage own_;                                    // the fields that all peers get
     std::map<GuidPrefix, ServiceAnnouncement> daemons_;  // by replay participant
     std::map<GuidPrefix, PeerSession> sessions_;         // of those that have the protocol
+    MonoTime discovered_{MonoTime::max()};  // when a new server has found the others; min(): past
+    std::set<std::string> early_topics_;    // that wait until then
     MonoTime due_{MonoTime::max()};
     MonoTime next_probe_{MonoTime::min()};
 };

@@ -109,6 +109,11 @@ void StallMonitor::check_writers(Watches& before, Now now) {
             if (watch.since == now.mono && status->samples > 0)
                 watch.unreadable = status->unreadable;
             const bool sent_unreadable = status->unreadable > watch.unreadable;
+            // A process that has been silent since the match has crashed, as its lease will show.
+            const auto* const owner = observed_.ingest.spdp().find(guid.prefix);
+            if (owner != nullptr && owner->heard <= after(watch.since, stall_check_interval) &&
+                !owner->is_listed && !status->heartbeat_seen && status->samples == 0)
+                continue;
             if (update(watch, outstanding_of(writer.data, *status, sent_unreadable), now.mono))
                 report(EventKind::WriterStalled, name.topic, key, now);
             if (!watch.stall.reason.empty() && !sent_unreadable && !is_held_back(*status, now.mono))

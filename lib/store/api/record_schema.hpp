@@ -50,6 +50,7 @@ enum class RecordType : std::uint8_t {
     ipv6,              // the IPv6 part of a publisher's location
     imported,          // a put on this host had a publisher's samples
     displaced,         // a publisher's samples are only for confined readers
+    copied,            // up to which number another daemon has sent a source's samples
     moving,            // a source's samples move out of a confined group
     relayed,           // a router or another daemon sends a source's samples
     lapse,             // when an EXCLUSIVE writer last lost its liveliness
@@ -110,6 +111,7 @@ inline constexpr auto record_schema = std::to_array<RecordSpec>({
     {RecordType::ipv6,             RecordKind::identity, '6',        {17},              true},
     {RecordType::imported,         RecordKind::identity, 'I',        {17},              true},
     {RecordType::displaced,        RecordKind::identity, 'D',        {17},              true},
+    {RecordType::copied,           RecordKind::identity, 'K',        {17},              true},
     {RecordType::moving,           RecordKind::identity, 'M',        {17},              true},
     {RecordType::relayed,          RecordKind::identity, 'r',        {17},              false},
     {RecordType::lapse,            RecordKind::identity, 'O',        {17},              false},

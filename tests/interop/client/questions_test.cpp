@@ -105,13 +105,14 @@ TEST_CASE("the header's readers do not call the listener of a Cyclone DDS partic
 
 TEST_CASE("a one-shot writer causes no duplicate at a reader that it has matched") {
     const Vendor vendor = GENERATE(from_range(both_vendors));
-    CAPTURE(name(vendor));
-    World world(table_rule());
+    const bool is_log = GENERATE(false, true);
+    CAPTURE(name(vendor), is_log);
+    World world(table_rule(is_log ? "history: keep_all" : "history: keep_last, depth: 1"));
     world.start_daemon();
     Client reader(world, vendor, "reader");
     constexpr int writers = 5;
     for (int id = 1; id <= writers; ++id) {
-        Client writer(world, vendor, "writer durable");
+        Client writer(world, vendor, is_log ? "writer durable" : "writer shallow");
         writer.await_matches(2);
         REQUIRE(writer.store(id) == "ok");
         writer.end();
@@ -159,7 +160,7 @@ TEST_CASE("a late reader never sees a disposed row of a table as alive") {
                 return line.find(part) != std::string::npos;
             });
         };
-        CHECK(count(" state=ALIVE") == 5);
+        CHECK(count(" state=alive") == 5);
         CHECK(count(" valid=1 state=") == (to == Vendor::cyclone ? 20 : 5));
     }
 }
@@ -181,7 +182,8 @@ TEST_CASE("sync waits until the other daemon has caught up") {
     CHECK_THAT(ask_daemon(second, {"status"}), Contains("\"caught_up\""));
     CHECK_THAT(run_tool(first, {"sync", "2", "--timeout", "1s"}), Contains("of 2 other daemons"));
     second.kill_daemon();
-    CHECK_THAT(run_tool(first, {"sync", "--timeout", "1s"}), Contains("does not answer"));
+    CHECK_THAT(run_tool(first, {"sync", "--timeout", "1s"}), Contains("0 of 1 other daemon"));
+    CHECK_THAT(run_tool_until(first, {"status"}, {"does not answer"}), Contains("does not answer"));
 }
 
 }  // namespace durability::interop::client_wire

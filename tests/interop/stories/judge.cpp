@@ -200,7 +200,8 @@ class Judge {
         }
         for (const auto& [guid, states] : status.reader_states) {
             for (const std::string& state : states) {
-                if (state != "complete" && state != "unconfirmed")
+                if (state != "complete" && state != "unconfirmed" &&
+                    !(state == "left" && story_.has_two_daemons))
                     report(Flaw::false_status, fmt::format("reader {} is {}", guid, state));
             }
         }

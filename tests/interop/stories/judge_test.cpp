@@ -121,18 +121,18 @@ TEST_CASE("story judge: faults of real programs are found", "[judge]") {
         return test::skip_test(reason);
     struct Run {
         Story story;
-        Flaw flaw;
+        Flaws expected;
         Result result{};
     };
     std::vector<Run> runs{
         {short_story(Plot::alarms, {{exit_writer}, {await_writer}, {purge}, {start_reader}}),
-         Flaw::lost_sample},
+         {Flaw::lost_sample, Flaw::early_answer}},
         {short_story(Plot::order_log, {{exit_writer}, {await_writer}, {purge}}),
-         Flaw::false_status}};
+         {Flaw::false_status}}};
     interop::side_by_side(runs, [](Run& run) { run.result = play(run.story, 3s); });
-    for (const auto& [story, flaw, result] : runs) {
+    for (const auto& [story, expected, result] : runs) {
         INFO(describe(result.findings) << result.trace);
-        CHECK(flaws_of(result.findings) == Flaws{flaw});
+        CHECK(flaws_of(result.findings) == expected);
     }
 }
 

@@ -248,10 +248,11 @@ class Player {
             }
         }
         for (const auto& reader : answer.at("readers")) {
-            const bool is_open =
-                reader.value("reason", "").find("still checking") != std::string::npos;
-            status.reader_states[reader.at("guid").get<std::string>()].insert(
-                is_open ? "still being checked" : reader.at("state").get<std::string>());
+            const std::string reason = reader.value("reason", "");
+            auto state = reader.at("state").get<std::string>();
+            if (reason.find("still checking") != std::string::npos) state = "still being checked";
+            if (state == "unserved" && reason.starts_with("served by ")) state = "left";
+            status.reader_states[reader.at("guid").get<std::string>()].insert(state);
         }
         status.events = events_in(earlier_runs_ + world(daemon).daemon().output());
         return status;

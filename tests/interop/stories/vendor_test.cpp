@@ -114,4 +114,36 @@ TEST_CASE("stories: Fast DDS 2 readers have these faults without the daemon", "[
     }
 }
 
+TEST_CASE("stories: a standby erases the unread value of a Fast DDS reader of depth 1") {
+    const int depth = GENERATE(1, 2);
+    const interop::World world;
+    const auto options = [&](interop::Words words) {
+        words.insert(words.end(),
+                     {"--type",
+                      "keyed",
+                      "--ownership",
+                      "exclusive",
+                      "--durability",
+                      "transient_local",
+                      "--history",
+                      "keep_last:" + std::to_string(depth)});
+        return words;
+    };
+    const auto reader = world.subscriber(interop::Vendor::fastdds, options({"--lazy"}));
+    std::vector<std::unique_ptr<test::Process>> writers;
+    for (const char* strength : {"20", "10"}) {
+        writers.push_back(world.publisher(
+            interop::Vendor::cyclone,
+            options({"--ops", "w1", "--wait-matched", "1", "--ownership-strength", strength})));
+        REQUIRE(interop::not_acknowledged(*writers.back()).empty());
+    }
+    reader->write_line("exit");
+    CHECK(interop::summaries(*reader).at(0).valid == (depth == 1 ? 0 : 1));
+
+    // So the header refuses that reader (History::bad_reader), where the other one times out.
+    const auto asking = world.subscriber(
+        interop::Vendor::fastdds, options({"--client", "--wait-history", "--timeout", "0.1"}));
+    CHECK(asking->wait_line(depth == 1 ? "result 4" : "result 1", interop::patience));
+}
+
 }  // namespace vendor_test

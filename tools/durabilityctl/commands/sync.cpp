@@ -19,18 +19,16 @@ namespace {
 
 constexpr Duration sync_interval = std::chrono::milliseconds{200};
 
-// Empty: the domain has `wanted` other daemons that have caught up. A daemon that has died looks
-// the same for some seconds, so one counts only if it has announced itself within `waited`.
-std::string why_not_synced(const DomainStatus& domain, std::size_t wanted, Duration waited) {
+// Empty: the domain has `wanted` other daemons that have caught up.
+std::string why_not_synced(const DomainStatus& domain, std::size_t wanted) {
     std::size_t ready = 0;
     std::string others;
     for (const OtherDaemonStatus& other : domain.other_daemons) {
-        if (other.state == SyncState::caught_up && other.silence < waited) {
+        if (other.state == SyncState::caught_up) {
             ++ready;
         } else {
-            const SyncState state =
-                other.state == SyncState::caught_up ? SyncState::unreachable : other.state;
-            others += fmt::format("; the daemon on {} {}", printable(other.host), describe(state));
+            others +=
+                fmt::format("; the daemon on {} {}", printable(other.host), describe(other.state));
         }
     }
     if (ready >= wanted) return {};
@@ -43,8 +41,15 @@ std::string why_not_synced(const DomainStatus& domain, std::size_t wanted, Durat
 
 Result<std::string> ask_sync_state(const Arguments& arguments,
                                    std::size_t wanted,
-                                   Duration waited) {
+                                   bool& has_started) {
     const control::DaemonAddress daemon{socket_path(arguments)};
+    // Without a new comparison, a daemon that has just died or missed a sample would count.
+    if (!has_started) {
+        const auto started = control::ask(
+            daemon.socket_path, control::Request{control::Command::sync}, daemon.timeout);
+        if (!started) return tl::unexpected(started.error());
+        has_started = true;
+    }
     const auto reply = control::ask<ServiceStatus>(
         daemon.socket_path, control::Request{control::Command::topics}, daemon.timeout);
     if (!reply) return tl::unexpected(reply.error());
@@ -52,8 +57,7 @@ Result<std::string> ask_sync_state(const Arguments& arguments,
     for (const DomainStatus& domain : reply->data.domains) {
         if (arguments.domain >= 0 && std::cmp_not_equal(domain.domain, arguments.domain)) continue;
         is_served = true;
-        if (std::string reason = why_not_synced(domain, wanted, waited); !reason.empty())
-            return reason;
+        if (std::string reason = why_not_synced(domain, wanted); !reason.empty()) return reason;
     }
     if (is_served) return std::string();
     return fail(Errc::not_found,
@@ -75,9 +79,10 @@ Outcome run_sync(const Arguments& arguments) {
     }
     const Duration timeout = arguments.timeout.value_or(infinite_duration);
     const MonoTime start = system_now().mono;
+    bool has_started = false;
     for (bool has_explained = false;;) {
         const Duration waited = system_now().mono - start;
-        const Result<std::string> state = ask_sync_state(arguments, wanted, waited);
+        const Result<std::string> state = ask_sync_state(arguments, wanted, has_started);
         if (state && state->empty()) return 0;
         // After a reboot, the daemon may still be starting.
         if (!state && state.error().code != Errc::unavailable && state.error().code != Errc::io)

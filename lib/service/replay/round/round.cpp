@@ -172,7 +172,8 @@ bool Round::is_second_copy(const store::ListedSample& sample) const {
 
 // The store forgets an ended writer with its last sample, and with it what was replaced.
 bool Round::may_be_evicted(const Guid& source, std::uint64_t instance) const {
-    if (!input_.gaps.evicts) return false;
+    // In a KEEP_ALL group, a writer with a depth of its own evicts too.
+    if (!input_.gaps.evicts && !overwritten_.contains(source)) return false;
     const bool is_overwritten =
         overwritten_.contains(source) && overwritten_.at(source).may_contain(instance);
     const WriterShare* const share = input_.share(source);
@@ -212,7 +213,7 @@ bool Round::is_value(const store::ListedSample& sample) const {
 // See WriteOrder::received. An autodispose ranks with the value that it disposes.
 Arrival Round::rank_of(const store::ListedSample& sample) const {
     const WriterState& state = writer(sample.id.writer);
-    if (state.is_copy) return 0;
+    if (state.is_copy || sample.id.number <= state.copied_through) return 0;
     const auto value = autodisposed_values_.find({sample.id.writer, sample.instance});
     const bool is_autodispose =
         value != autodisposed_values_.end() && sample.id.number > state.autodisposes_after;
