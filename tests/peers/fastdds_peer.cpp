@@ -340,8 +340,11 @@ void fill_discovery(Discovery discovery, rtps::DiscoverySettings& settings) {
 dds::DomainParticipantQos participant_qos(const Options& options) {
     dds::DomainParticipantQos qos = dds::PARTICIPANT_QOS_DEFAULT;
     qos.name("peer_fastdds");
-    for (const auto& [name, value] : options.properties)
-        qos.properties().properties().emplace_back(name, value, name.rfind("durabilityd.", 0) == 0);
+    for (const auto& [name, value] : options.properties) {
+        const bool poses_as_daemon = name == "durabilityd.role";
+        qos.properties().properties().emplace_back(name, value, poses_as_daemon);
+        if (poses_as_daemon) qos.name("durabilityd " + value);
+    }
     if (!options.enclave.empty()) {
         for (const auto& [name, value] : fastdds_security(options.enclave))
             qos.properties().properties().emplace_back(name, value);

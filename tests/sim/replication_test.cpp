@@ -236,6 +236,32 @@ TEST_CASE(
     }
 }
 
+TEST_CASE("replication: a reader that a standby has taken is not told that it has the history") {
+    const auto exclusive = [](EndpointChoice choice, std::int32_t strength) {
+        choice.adjust = [strength](discovery::EndpointData& data) {
+            data.qos.ownership = OwnershipKind::exclusive;
+            data.qos.ownership_strength = strength;
+        };
+        return choice;
+    };
+    const Ending ending = GENERATE(Ending::killed, Ending::farewell);
+    Servers world;
+    world.start_daemon(0);
+    world.start_daemon(1);
+    ModelWriter& standby =
+        world.matched_writer(world.start_application(vendor::eclipse), exclusive(transient, 10));
+    world.end_daemon(ending, 1);
+    world.write(standby);
+    world.write(
+        world.matched_writer(world.start_application(vendor::eclipse), exclusive(transient, 20)));
+    world.run(3s);
+    Application& listener = world.start_application(vendor::eclipse);
+    world.create_reader(listener, exclusive(asking, 0));
+    world.run(8s);
+    CHECK_THAT(listener.message_from(world.replay_prefix()),
+               Catch::EndsWith(ending == Ending::killed ? "unable;" : "complete;"));
+}
+
 TEST_CASE("replication: answers cost an uninvolved node no packet") {
     const auto datagrams = [](const EndpointChoice& choice) {
         Servers world;

@@ -204,6 +204,7 @@ TEST_CASE("robot days: kept topics outlast every end, and the newest value comes
 
 TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "[days]") {
     const std::map<std::string_view, std::uint64_t> seeds{
+        {"the value of a writer that still seems live is fetched after its reader starts", 368},
         {"a reader meets a writer that ends, both while the daemon is down", 3396},
         {"a purged writer returns from an outage with a delayed transform", 3724},
         {"a daemon restarts during a network partition", 3808},

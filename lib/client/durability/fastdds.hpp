@@ -19,6 +19,7 @@
 #include <mutex>
 #include <set>
 #include <stdexcept>
+#include <string>
 #include <thread>
 #include <vector>
 
@@ -214,7 +215,7 @@ class Service : public fast_dds::DomainParticipantListener {
                                   fast_rtps::ParticipantDiscoveryStatus status,
                                   const fast_dds::ParticipantBuiltinTopicData& data,
                                   bool& /*should_be_ignored*/) override {
-        on_participant(status, data.guid, data.properties);
+        on_participant(status, data.guid, data.participant_name.c_str());
     }
 #else
     using fast_dds::DomainParticipantListener::on_subscriber_discovery;
@@ -225,7 +226,7 @@ class Service : public fast_dds::DomainParticipantListener {
     using fast_dds::DomainParticipantListener::on_participant_discovery;
     void on_participant_discovery(fast_dds::DomainParticipant* /*participant*/,
                                   fast_rtps::ParticipantDiscoveryInfo&& news) override {
-        on_participant(news.status, news.info.m_guid, news.info.m_properties);
+        on_participant(news.status, news.info.m_guid, news.info.m_participantName.c_str());
     }
 #endif
 
@@ -318,19 +319,17 @@ class Service : public fast_dds::DomainParticipantListener {
         reader.user_data = user_data;
     }
 
-    template <class Status, class Properties>
-    void on_participant(Status status,
-                        const fast_rtps::GUID_t& guid,
-                        const Properties& properties) {
+    // Another thread of Fast DDS may reallocate a participant's properties during the callback. Its
+    // name has a fixed buffer.
+    template <class Status>
+    void on_participant(Status status, const fast_rtps::GUID_t& guid, const std::string& name) {
         const std::lock_guard<std::mutex> lock(mutex_);
         daemons_.erase(detail::id_of(guid));
-        if (status != Status::DISCOVERED_PARTICIPANT && status != Status::CHANGED_QOS_PARTICIPANT)
-            return;
-        for (const auto& property : properties) {
-            if (property.first() == "durabilityd.role")
-                daemons_.emplace(detail::id_of(guid), false);
-            if (property.first() == "durabilityd.protocol") daemons_[detail::id_of(guid)] = true;
-        }
+        const bool is_daemon =
+            name.rfind("durabilityd ingest", 0) == 0 || name.rfind("durabilityd replay", 0) == 0;
+        if (is_daemon &&
+            (status == Status::DISCOVERED_PARTICIPANT || status == Status::CHANGED_QOS_PARTICIPANT))
+            daemons_[detail::id_of(guid)] = name.find(" protocol=") != std::string::npos;
     }
 
     bool are_all_old() {
@@ -338,7 +337,8 @@ class Service : public fast_dds::DomainParticipantListener {
         for (const auto& daemon : daemons_) {
             if (daemon.second) return false;
         }
-        return !daemons_.empty();
+        // Fast DDS 2 keeps the old name of a daemon that was upgraded within its lease.
+        return !daemons_.empty() && answers_.empty();
     }
 
     bool begin(const detail::Id& writer) {
@@ -422,8 +422,10 @@ class Service : public fast_dds::DomainParticipantListener {
                 evidence.question != 0 ? answers_of(reader.first) : nullptr;
             const auto answer = text != nullptr ? answer_in(*text, writer, evidence.question)
                                                 : DURABILITY_DETAIL_NO_ANSWER;
-            const bool is_trusted = text == nullptr && evidence.trusted_from.count() > 0 &&
-                                    waited >= evidence.trusted_from;
+            // A daemon that has answered before may have been replaced by an older release.
+            const bool is_trusted =
+                answer == DURABILITY_DETAIL_NO_ANSWER && evidence.trusted_from.count() > 0 &&
+                waited >= evidence.trusted_from + detail::Seconds(text == nullptr ? 0 : 1);
             if (answer >= DURABILITY_DETAIL_PARTIAL || is_trusted ||
                 evidence.matched.count(reader.first) != 0)
                 ++tally.present;
@@ -432,12 +434,8 @@ class Service : public fast_dds::DomainParticipantListener {
         return tally;
     }
 
-    // Null: the daemon of that reader answers no questions. It may have been replaced by an older
-    // release.
+    // Null: the daemon of that reader answers no questions.
     const std::vector<uint8_t>* answers_of(const detail::Id& reader) const {
-        for (const auto& daemon : daemons_) {
-            if (!daemon.second && detail::has_same_prefix(daemon.first, reader)) return nullptr;
-        }
         for (const auto& text : answers_) {
             if (durability_detail_is_from(text.second.data(), text.second.size(), reader.data()))
                 return &text.second;

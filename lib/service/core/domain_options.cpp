@@ -51,7 +51,9 @@ participant::ParticipantOptions participant_options(const DomainOptions& domain,
     options.own.lease = to_qos_duration(domain.config.network_lease);
     options.own.domain_id = domain.domain;
     options.own.domain_tag = access_of(domain.config, domain.domain).tag;
-    options.own.entity_name = fmt::format("durabilityd {} {}", name(side), domain.host_name);
+    // The client header for Fast DDS tells from the name that this daemon answers questions.
+    options.own.entity_name =
+        fmt::format("durabilityd {} {} protocol=1", name(side), domain.host_name);
     options.own.properties = std::move(properties);
     options.spdp.announce_to = domain.announce_to;
     options.spdp.broadcasts = domain.broadcasts;

@@ -58,12 +58,16 @@ MonoTime earliest_time(const SourceWriter& source, Timestamp written, Now now) {
 constexpr std::size_t most_recent_copies = 4'096;
 
 // A live writer's gap is no loss as far as copies have filled it. Under KEEP_LAST, the numbers
-// between them are replaced. Returns whether that writer sends the sample too.
-bool note_copy_of_live(ServedGroup& group, const SampleId& copy) {
+// between them are replaced. Returns whether that writer has delivered the sample too.
+bool note_copy_of_live(const participant::Participant& ingest,
+                       ServedGroup& group,
+                       const SampleId& copy) {
     bool is_sent = false;
     for (auto& [guid, writer] : group.writers) {
         if (writer.source != copy.writer) continue;
-        is_sent = is_sent || writer.last_skipped < copy.number;
+        const auto status = ingest.writer_status(guid);
+        is_sent = is_sent ||
+                  (status && writer.last_skipped < copy.number && copy.number <= status->received);
         if (copy.number == next(writer.stored_through) ||
             group.meta.contract.history == ContractHistory::keep_last)
             writer.stored_through = std::max(writer.stored_through, copy.number);
@@ -190,7 +194,7 @@ void Recorder::take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now n
         known = copied_.insert(known, {group.handle, source, sample.writer.prefix, now.mono});
         note_copy(group, source, sample.writer.prefix, now);
     }
-    if (!note_copy_of_live(group, verdict.meta.id))
+    if (!note_copy_of_live(participant_, group, verdict.meta.id))
         known->last_missed = std::max(known->last_missed, verdict.meta.id.number);
     if (now.mono > std::exchange(copies_compete_until_, after(now.mono, Timing::rediscovery)))
         recent_copies_.clear();
