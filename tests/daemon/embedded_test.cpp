@@ -126,9 +126,10 @@ TEST_CASE("the library writes its events to stderr only on request") {
     const auto path = folder.path() / "stderr";
     const UniqueFd original(::dup(STDERR_FILENO));
     ::dup2(UniqueFd(::creat(path.c_str(), 0600)).get(), STDERR_FILENO);
-    const bool has_started = (is_requested ? DurabilityService::start(options)
-                                           : DurabilityService::start_with_config(options.config))
-                                 .has_value();
+    auto service = is_requested ? DurabilityService::start(options)
+                                : DurabilityService::start_with_config(options.config);
+    const bool has_started = service && service->serve("topic", "Type", KeyedChoice::no);
+    if (service) service->shutdown();
     ::dup2(original.get(), STDERR_FILENO);
 
     REQUIRE(has_started);

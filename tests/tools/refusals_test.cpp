@@ -138,11 +138,11 @@ TEST_CASE("values of options are refused by name") {
 TEST_CASE("every command says what can be done where no daemon answers") {
     for (const Command* command : commands_with("socket")) {
         CAPTURE(command->name);
-        // These look at files, and need no daemon; top wants a terminal first, and web and wait
-        // wait.
+        // These look at files, and need no daemon; top wants a terminal first, and web, wait
+        // and sync wait for the daemon.
         if (command->name == "verify" || command->name == "repair" || command->name == "dump" ||
             command->name == "play" || command->name == "setup" || command->name == "top" ||
-            command->name == "web" || command->name == "wait") {
+            command->name == "web" || command->name == "wait" || command->name == "sync") {
             continue;
         }
         const Ran ran = run_tool(typed(*command, {"--socket", "/nonexistent/control.sock"}));

@@ -86,16 +86,6 @@ uint64_t put_question(Qos& qos,
     return question;
 }
 
-// Readers acknowledge only when a HEARTBEAT asks them to, which by default takes 3 s.
-inline void hasten_heartbeats(fast_dds::DataWriterQos& qos) {
-#if FASTDDS_VERSION_MAJOR >= 3
-    auto& period = qos.reliable_writer_qos().times.heartbeat_period;
-#else
-    auto& period = qos.reliable_writer_qos().times.heartbeatPeriod;
-#endif
-    if (period.seconds == 3 && period.nanosec == 0) period = {0, 100000000};
-}
-
 }  // namespace detail
 
 enum class Wait {
@@ -120,9 +110,20 @@ class Service : public fast_dds::DomainParticipantListener {
   public:
     static fast_dds::StatusMask mask() { return fast_dds::StatusMask::publication_matched(); }
 
+    // For create_datawriter(): `qos` with a heartbeat period of 50 ms. By default readers
+    // acknowledge only after 3 s, so the daemon resends them the samples of a writer that exits
+    // sooner.
+    static fast_dds::DataWriterQos writer_qos(fast_dds::DataWriterQos qos = {}) {
+#if FASTDDS_VERSION_MAJOR >= 3
+        qos.reliable_writer_qos().times.heartbeat_period = {0, 50000000};
+#else
+        qos.reliable_writer_qos().times.heartbeatPeriod = {0, 50000000};
+#endif
+        return qos;
+    }
+
     // Call it before writing. `timeout`: no daemon stores this writer's samples.
-    // Empty USER_DATA gets DURABILITY_WRITER_MARK, and the header's questions follow that mark. The
-    // default heartbeat period becomes 100 ms.
+    // Empty USER_DATA gets DURABILITY_WRITER_MARK, and the header's questions follow that mark.
     Wait wait_for_service(fast_dds::DataWriter* writer, std::chrono::duration<double> timeout) {
         if (!is_usable(writer)) return Wait::bad_writer;
         ask(*writer, 0);
@@ -272,7 +273,6 @@ class Service : public fast_dds::DomainParticipantListener {
             (step == 0 && durability_detail_contains(data.data(), data.size(), "durabilityd.ask=")))
             return 0;
         fast_dds::DataWriterQos qos = writer.get_qos();
-        detail::hasten_heartbeats(qos);
         // The daemon must know that a report hides no evicted sample. The other mark is set by
         // then.
         const bool is_log =

@@ -70,7 +70,8 @@ class FastClient {
         auto qos = latched<dds::DataWriterQos>();
         if (kind == "shallow") qos.history().kind = dds::KEEP_LAST_HISTORY_QOS;
         if (kind == "best_effort") qos.reliability().kind = dds::BEST_EFFORT_RELIABILITY_QOS;
-        writer_ = node_->create_publisher({})->create_datawriter(topic_, qos);
+        writer_ = node_->create_publisher({})->create_datawriter(
+            topic_, durability::fastdds::Service::writer_qos(qos));
     }
     void create_reader() {
         reader_ =

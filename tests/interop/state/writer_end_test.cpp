@@ -37,12 +37,20 @@ TEST_CASE("deleting a writer with autodispose disposes for late readers as for p
     CHECK(present_has(disposed));
     CHECK(leave_when_served(world, *present, "table").table == disposed);
 
-    check_late_readers(world, "table", keyed(), disposed);
+    // Fast DDS cannot take a value together with its dispose, and must never see the row alive.
+    const auto check_late = [&] {
+        for (const Vendor vendor : both_vendors) {
+            const Peer reader = join(world, vendor, "table", keyed());
+            CHECK(leave_when_served(world, *reader, "table").table ==
+                  (vendor == Vendor::cyclone ? disposed : "1=disposed 2=disposed"));
+        }
+    };
+    check_late();
     check_output(
         world, {"explain", "table"}, {"autodispose_unregistered_instances", "autodispose: false"});
     world.kill_daemon();
     world.start_daemon();
-    check_late_readers(world, "table", keyed(), disposed);
+    check_late();
     world.stop_daemon();
 }
 
