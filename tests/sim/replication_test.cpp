@@ -74,10 +74,10 @@ TEST_CASE("replication: TRANSIENT data of many topics survives a rolling reboot 
     Servers world;
     world.start_daemon(0);
     Application& talker = world.start_application(vendor::eclipse);
-    std::vector<ModelWriter*> writers;
-    for (int topic = 0; topic < 40; ++topic)
-        writers.push_back(&world.create_writer(
-            talker, {.topic = std::to_string(topic), .durability = DurabilityKind::transient}));
+    std::array<ModelWriter*, 40> writers{};
+    for (std::size_t topic = 0; topic < writers.size(); ++topic)
+        writers.at(topic) = &world.create_writer(
+            talker, {.topic = std::to_string(topic), .durability = DurabilityKind::transient});
     world.run(1s);
     for (ModelWriter* writer : writers)
         world.write(*writer, 3);

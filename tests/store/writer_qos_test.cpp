@@ -397,7 +397,9 @@ TEST_CASE("detour: another daemon's older sample is dropped only within one KEEP
     topic.bring(w1, 6);
     topic.power_cut();
     const bool competes = !keeps_all && scope == ContractScope::topic;
-    CHECK(topic.kept() == (competes ? Numbers{7} : Numbers{7, 1}));
+    Numbers expected = competes ? Numbers{7} : Numbers{7, 1};
+    if (keeps_all) expected.push_back(6);  // a log has no hole that another daemon can fill
+    CHECK(topic.kept() == expected);
 }
 
 TEST_CASE("detour: another daemon's older value does not revive a disposed instance") {

@@ -302,6 +302,14 @@ static inline void durability_detail_report_delivery(durability_service* service
     }
 }
 
+// How long a writer waits for all of its readers before it asks the daemons.
+static inline dds_duration_t durability_detail_grace(const durability_detail_report* report,
+                                                     dds_duration_t timeout) {
+    const dds_duration_t grace = DDS_MSECS(report->count > 0 ? DURABILITY_DETAIL_FIRST_GRACE_MS
+                                                             : DURABILITY_DETAIL_GRACE_MS);
+    return grace < timeout / 2 ? grace : timeout / 2;
+}
+
 // As durability_wait_until_stored(), until so many daemons have the samples.
 static inline dds_return_t durability_wait_until_stored_by(durability_service* service,
                                                            size_t daemons,
@@ -309,8 +317,7 @@ static inline dds_return_t durability_wait_until_stored_by(durability_service* s
     if (service->discovery < 0) return service->discovery;
     const ddsrt_mtime_t start = ddsrt_time_monotonic();
     durability_detail_report* const report = &service->report;
-    const dds_duration_t grace = DDS_MSECS(report->count > 0 ? DURABILITY_DETAIL_FIRST_GRACE_MS
-                                                             : DURABILITY_DETAIL_GRACE_MS);
+    const dds_duration_t grace = durability_detail_grace(report, timeout);
     durability_detail_answers answers;
     memset(&answers, 0, sizeof answers);
     report->until = dds_time();
@@ -323,15 +330,14 @@ static inline dds_return_t durability_wait_until_stored_by(durability_service* s
         is_acknowledged = waited == DDS_RETCODE_OK;
         // Afterwards, because that wait also succeeds when the reader is gone.
         const dds_return_t reviewed = durability_detail_review(service, &answers);
-        if (reviewed < 0 || (!is_acknowledged && waited != DDS_RETCODE_TIMEOUT))
-            return reviewed < 0 ? reviewed : waited;
+        if (reviewed < 0) return reviewed;
+        if (!is_acknowledged && waited != DDS_RETCODE_TIMEOUT) return waited;
         if (service->count == 0) return DDS_RETCODE_PRECONDITION_NOT_MET;
         const size_t present = is_acknowledged ? service->count : answers.count - answers.late;
-        if (present + answers.late >= (daemons > 0 ? daemons : 1)) break;
+        if (present + answers.late > 0 && present + answers.late >= daemons) break;
         spent = ddsrt_time_monotonic().v - start.v;
         if (spent >= timeout) return DDS_RETCODE_TIMEOUT;
-        if (service->may_ask && answers.question == 0 &&
-            (is_acknowledged || spent >= grace || spent >= timeout / 2))
+        if (service->may_ask && answers.question == 0 && (is_acknowledged || spent >= grace))
             answers.question =
                 durability_detail_ask(service->writer, DURABILITY_WRITER_MARK, 1, NULL);
         if (is_acknowledged) dds_sleepfor(DDS_MSECS(2));

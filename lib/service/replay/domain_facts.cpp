@@ -104,6 +104,13 @@ bool has_synchronized_writer(const std::vector<ServedGroup*>& groups,
 }
 
 // The part of a writer's state that follows from its stored record.
+// Whether the publisher may have run while the reader existed.
+bool was_live_with(const PublisherLife& life, const LateReader& reader) {
+    return life.publisher.origin == Publisher::Origin::discovered &&
+           (life.publisher.is_live() || reader.entry == LateReader::Entry::returned ||
+            life.ended > reader.present_since);
+}
+
 WriterState recorded_state(const ServedGroup& group,
                            const Publisher& publisher,
                            const LateReader& reader) {
@@ -458,9 +465,7 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
                            has_successor(from_.publishers, group, source, heard);
 
     // What may the reader have from the writer itself?
-    result.is_heard = publisher.origin == Publisher::Origin::discovered &&
-                      (publisher.is_live() || reader.entry == LateReader::Entry::returned ||
-                       life.ended > reader.present_since);
+    result.is_heard = was_live_with(life, reader);
     // The program is back, but its run from before the daemon's start has ended unseen.
     if (life.absent_endpoint != Guid{} && reader.was_served_before() &&
         decider_for(group, reader).has_windows())

@@ -35,6 +35,15 @@ Stall outstanding_of(const discovery::EndpointData& writer,
     return {};
 }
 
+// The lease will tell of a process that has been silent since its writer was matched.
+bool may_have_crashed(const discovery::RemoteParticipant* owner,
+                      const rtps::WriterStatus& status,
+                      MonoTime matched) {
+    return owner != nullptr && !owner->is_listed &&
+           owner->heard <= after(matched, stall_check_interval) && !status.heartbeat_seen &&
+           status.samples == 0;
+}
+
 Stall outstanding_of(Wait wait, const rtps::ReplayWriter::ReaderStatus& status) {
     if (wait == Wait::announcement) {
         return {"the reader's process does not acknowledge the replay writer",
@@ -109,10 +118,7 @@ void StallMonitor::check_writers(Watches& before, Now now) {
             if (watch.since == now.mono && status->samples > 0)
                 watch.unreadable = status->unreadable;
             const bool sent_unreadable = status->unreadable > watch.unreadable;
-            // A process that has been silent since the match has crashed, as its lease will show.
-            const auto* const owner = observed_.ingest.spdp().find(guid.prefix);
-            if (owner != nullptr && owner->heard <= after(watch.since, stall_check_interval) &&
-                !owner->is_listed && !status->heartbeat_seen && status->samples == 0)
+            if (may_have_crashed(observed_.ingest.spdp().find(guid.prefix), *status, watch.since))
                 continue;
             if (update(watch, outstanding_of(writer.data, *status, sent_unreadable), now.mono))
                 report(EventKind::WriterStalled, name.topic, key, now);
