@@ -282,8 +282,13 @@ static inline dds_return_t durability_wait_for_service(durability_service* servi
 // One step of the wait for all readers. Each call of Cyclone DDS waits for the latest sample, so
 // without answers the steps grow, to get ahead of another thread that writes.
 static inline dds_return_t durability_detail_await_readers(const durability_service* service,
+                                                           bool is_acknowledged,
                                                            dds_duration_t spent,
                                                            dds_duration_t timeout) {
+    if (is_acknowledged) {
+        dds_sleepfor(DDS_MSECS(2));  // for the answer of a further daemon
+        return DDS_RETCODE_OK;
+    }
     dds_duration_t step = DDS_MSECS(1) + spent / 16;
     if (step > timeout - spent) step = timeout > spent ? timeout - spent : 0;
     return dds_wait_for_acks(service->writer, step);
@@ -324,9 +329,8 @@ static inline dds_return_t durability_wait_until_stored_by(durability_service* s
     dds_write_flush(service->writer);
     bool is_acknowledged = false;  // by all readers
     for (dds_duration_t spent = 0;;) {
-        const dds_return_t waited = is_acknowledged
-                                        ? DDS_RETCODE_OK
-                                        : durability_detail_await_readers(service, spent, timeout);
+        const dds_return_t waited =
+            durability_detail_await_readers(service, is_acknowledged, spent, timeout);
         is_acknowledged = waited == DDS_RETCODE_OK;
         // Afterwards, because that wait also succeeds when the reader is gone.
         const dds_return_t reviewed = durability_detail_review(service, &answers);
@@ -340,7 +344,6 @@ static inline dds_return_t durability_wait_until_stored_by(durability_service* s
         if (service->may_ask && answers.question == 0 && (is_acknowledged || spent >= grace))
             answers.question =
                 durability_detail_ask(service->writer, DURABILITY_WRITER_MARK, 1, NULL);
-        if (is_acknowledged) dds_sleepfor(DDS_MSECS(2));
     }
     if (is_acknowledged && report->count > 0) durability_detail_report_delivery(service);
     service->has_waited = true;
