@@ -400,12 +400,12 @@ static inline durability_detail_answer durability_detail_take_answer(dds_entity_
     return best;
 }
 
-// Adds DURABILITY_READER_MARK and a question to the reader's USER_DATA, so the reader needs a
-// filter. DDS_RETCODE_OK: the reader has all that was stored at the call, which may be nothing.
+// Adds DURABILITY_READER_MARK and a question to the USER_DATA of the reader, which needs a filter.
+// DDS_RETCODE_OK: the reader has all that was stored at the call, which may be nothing.
 // DDS_RETCODE_TIMEOUT: not known; another call asks again.
 // DDS_RETCODE_UNSUPPORTED: the daemon is too old.
-// DDS_RETCODE_PRECONDITION_NOT_MET: the daemon cannot serve this reader; see `durabilityctl
-// explain`. DDS_RETCODE_BAD_PARAMETER: the reader is BEST_EFFORT or VOLATILE.
+// DDS_RETCODE_PRECONDITION_NOT_MET: the daemon cannot serve this reader.
+// DDS_RETCODE_BAD_PARAMETER: the reader is BEST_EFFORT or VOLATILE.
 static inline dds_return_t durability_wait_for_history(dds_entity_t reader,
                                                        dds_duration_t timeout) {
     const ddsrt_mtime_t start = ddsrt_time_monotonic();

@@ -103,7 +103,6 @@ bool has_synchronized_writer(const std::vector<ServedGroup*>& groups,
     });
 }
 
-// The part of a writer's state that follows from its stored record.
 // Whether the publisher may have run while the reader existed.
 bool was_live_with(const PublisherLife& life, const LateReader& reader) {
     return life.publisher.origin == Publisher::Origin::discovered &&
@@ -111,6 +110,7 @@ bool was_live_with(const PublisherLife& life, const LateReader& reader) {
             life.ended > reader.present_since);
 }
 
+// The part of a writer's state that follows from its stored record.
 WriterState recorded_state(const ServedGroup& group,
                            const Publisher& publisher,
                            const LateReader& reader) {

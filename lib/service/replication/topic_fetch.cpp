@@ -8,7 +8,7 @@ namespace durability::service {
 
 namespace {
 
-// Covers the peer's wait for a silent writer, and that for a type description.
+// A fetch without progress starts again after this time.
 constexpr Duration fetch_timeout = std::chrono::seconds{6};
 // Of one request, which then fits SyncMessage::most_request_bytes.
 constexpr std::size_t most_held_ranges = 150;
