@@ -248,6 +248,7 @@ static void fields(const Visitor& v, OtherDaemonStatus& other) {
     v.field("priority", other.priority);
     v.field("state", other.state);
     v.field("silence_ns", other.silence);
+    v.optional("declined_topics", other.declined_topics, or_default);
 }
 
 // Without the domain's tables, which are members of the reply itself.

@@ -1,7 +1,5 @@
 #include "discovery/direct_messages.hpp"
 
-#include "discovery/endpoint_data.hpp"
-
 #include <algorithm>
 
 namespace durability::discovery {
@@ -12,14 +10,8 @@ constexpr EntityId message_reader{0x00ffff04};  // below the ids that the servic
 constexpr Duration longest_ask_interval = std::chrono::seconds{1};
 
 rtps::Change announcement_with(const GuidPrefix& own, Buffer text) {
-    EndpointData data;
-    data.guid = {own, message_reader};
-    data.participant = {own, entity::participant};
-    data.vendor = vendor::own;
-    data.topic = message_topic;
-    data.type = "durabilityd::Message";
-    data.qos.representations = {representation_xcdr1};
-    data.qos.user_data = std::move(text);
+    const EndpointData data =
+        message_endpoint({own, message_reader}, message_topic, std::move(text));
     rtps::Change change;
     change.payload = encode_endpoint(data);
     change.instance = to_octets(data.guid);
@@ -27,6 +19,18 @@ rtps::Change announcement_with(const GuidPrefix& own, Buffer text) {
 }
 
 }  // namespace
+
+EndpointData message_endpoint(const Guid& guid, std::string_view topic, Buffer text) {
+    EndpointData data;
+    data.guid = guid;
+    data.participant = {guid.prefix, entity::participant};
+    data.vendor = vendor::own;
+    data.topic = topic;
+    data.type = "durabilityd::Message";
+    data.qos.representations = {representation_xcdr1};
+    data.qos.user_data = std::move(text);
+    return data;
+}
 
 rtps::StatefulWriter DirectMessages::make_writer(EntityId id,
                                                  SequenceNumber first,

@@ -4,6 +4,7 @@
 // only for a participant without real readers. A state machine without I/O; a part of Sedp.
 #pragma once
 
+#include "discovery/endpoint_data.hpp"
 #include "rtps/stateful_writer.hpp"
 
 #include <map>
@@ -12,6 +13,9 @@
 namespace durability::discovery {
 
 inline constexpr std::string_view message_topic = "durabilityd/message";
+
+// An endpoint that carries the text, and whose type matches nothing.
+[[nodiscard]] EndpointData message_endpoint(const Guid& guid, std::string_view topic, Buffer text);
 
 class DirectMessages {
   public:

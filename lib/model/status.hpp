@@ -251,7 +251,8 @@ struct OtherDaemonStatus {
     std::string participant;  // the prefix of its replay participant
     std::uint64_t priority{0};
     SyncState state{SyncState::unknown};
-    Duration silence{};  // since its last announcement
+    Duration silence{};                          // since its last announcement
+    std::vector<std::string> declined_topics{};  // stored here, and not kept by its rules
     friend bool operator==(const OtherDaemonStatus&, const OtherDaemonStatus&) = default;
 };
 

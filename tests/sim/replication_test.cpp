@@ -19,6 +19,14 @@ namespace {
 const EndpointChoice transient{.durability = DurabilityKind::transient};
 const EndpointChoice asking{.user_data = "durabilityd=orders;durabilityd.ask=1;"};
 
+EndpointChoice exclusive(EndpointChoice choice, std::int32_t strength) {
+    choice.adjust = [strength](discovery::EndpointData& data) {
+        data.qos.ownership = OwnershipKind::exclusive;
+        data.qos.ownership_strength = strength;
+    };
+    return choice;
+}
+
 struct Servers : World {
     using World::World;
 
@@ -46,15 +54,16 @@ struct Servers : World {
         run(5s);
         return writer;
     }
+    bool is_answered(const Application& listener, std::size_t which = 0) {
+        return has_daemon(which) &&
+               listener.message_from(replay_prefix(which)).ends_with("=1,complete;");
+    }
     // The samples that a new reader has when the first daemon answers it.
     std::set<SampleId> history(VendorId vendor) {
         Application& listener = start_application(vendor);
         const AppReader& reader = create_reader(listener, asking);
-        const auto is_answered_by = [&](std::size_t which) {
-            return has_daemon(which) &&
-                   listener.message_from(replay_prefix(which)).ends_with("=1,complete;");
-        };
-        REQUIRE(run_until([&] { return is_answered_by(0) || is_answered_by(1); }, 60s));
+        REQUIRE(
+            run_until([&] { return is_answered(listener, 0) || is_answered(listener, 1); }, 60s));
         std::set<SampleId> samples;
         for (const Delivered& sample : reader.received)
             samples.insert(sample.id);
@@ -165,6 +174,8 @@ TEST_CASE(
     for (const auto& group : world.daemon(1).retained())
         copies += group.size();
     CHECK(copies == (confinement == Confinement::none && has_rule ? 3 : 0));
+    CHECK(world.daemon(0).status().other_daemons.at(0).declined_topics.size() ==
+          (confinement == Confinement::none && !has_rule ? 1 : 0));
 }
 
 TEST_CASE("replication: a live writer's backlog does not replace the newer copy on a new server") {
@@ -236,30 +247,119 @@ TEST_CASE(
     }
 }
 
-TEST_CASE("replication: a reader that a standby has taken is not told that it has the history") {
-    const auto exclusive = [](EndpointChoice choice, std::int32_t strength) {
-        choice.adjust = [strength](discovery::EndpointData& data) {
-            data.qos.ownership = OwnershipKind::exclusive;
-            data.qos.ownership_strength = strength;
-        };
-        return choice;
-    };
+TEST_CASE("replication: a reader with a standby's older value is answered after the next write") {
     const Ending ending = GENERATE(Ending::killed, Ending::farewell);
     Servers world;
     world.start_daemon(0);
     world.start_daemon(1);
     ModelWriter& standby =
         world.matched_writer(world.start_application(vendor::eclipse), exclusive(transient, 10));
+    ModelWriter& primary =
+        world.matched_writer(world.start_application(vendor::eclipse), exclusive(transient, 20));
+    world.write(primary);
+    world.run(1s);
+    // The standby keeps its sample for the dead daemon, and sends it to the new reader.
     world.end_daemon(ending, 1);
     world.write(standby);
-    world.write(
-        world.matched_writer(world.start_application(vendor::eclipse), exclusive(transient, 20)));
     world.run(3s);
     Application& listener = world.start_application(vendor::eclipse);
     world.create_reader(listener, exclusive(asking, 0));
-    world.run(8s);
-    CHECK_THAT(listener.message_from(world.replay_prefix()),
-               Catch::EndsWith(ending == Ending::killed ? "unable;" : "complete;"));
+    world.run(40s);
+    CHECK(world.is_answered(listener) == (ending == Ending::farewell));
+    world.write(primary);
+    CHECK(world.run_until([&] { return world.is_answered(listener); }, 30s));
+}
+
+TEST_CASE("replication: after a failover, a reader is answered when the standby has written") {
+    const VendorId vendor = GENERATE(from_range(both_vendors));
+    const bool has_ended = GENERATE(false, true);
+    Servers world;
+    world.start_daemon();
+    Application& primary = world.start_application(vendor::eprosima);
+    ModelWriter& owner = world.matched_writer(primary, exclusive({}, 20));
+    world.write(owner);
+    ModelWriter& standby =
+        world.matched_writer(world.start_application(vendor::eprosima), exclusive({}, 10));
+    world.write(standby);
+    world.write(owner);
+    world.run(4s);
+    if (has_ended) world.end_application(primary, Ending::farewell);
+    Application& listener = world.start_application(vendor);
+    world.create_reader(listener, exclusive(asking, 0));
+    world.run(10s);
+    CHECK(world.is_answered(listener) == !has_ended);
+    world.write(standby);
+    CHECK(world.run_until([&] { return world.is_answered(listener); }, 10s));
+}
+
+TEST_CASE(
+    "replication: a sample that waits for its publisher after a reboot is copied, and waits") {
+    Servers world;
+    world.config.topics.at(0).hold = 10s;
+    world.config.topics.at(0).storage = StorageChoice::disk;
+    world.start_daemon(0);
+    Application& talker = world.start_application(vendor::eprosima);
+    world.write_history(talker, 1);
+    world.end_application(talker, Ending::farewell);
+    world.restart_machine(0);
+    world.start_daemon(0);
+    world.start_daemon(1);
+    world.sync();
+    world.end_daemon(Ending::farewell, 0);
+    world.run(30s);
+    const AppReader& reader = world.create_reader(world.start_application(vendor::eclipse), {});
+    world.run(9s);
+    CHECK(reader.count() == 0);
+    world.run(3s);
+    CHECK(reader.count() == 1);
+}
+
+TEST_CASE("replication: a loss that no daemon can fill is reported, also by a new server") {
+    const bool is_filled = GENERATE(false, true);
+    CAPTURE(is_filled);
+    Servers world;
+    world.start_daemon(0);
+    world.start_daemon(1);
+    Application& talker = world.start_application(vendor::eprosima);
+    ModelWriter& writer = world.matched_writer(talker, {.depth = 1});
+    world.write(writer);
+    world.run(1s);
+    world.cut(talker, 0);
+    if (!is_filled) world.cut(talker, 1);
+    for (int samples = 0; samples < 3; ++samples) {
+        world.write(writer);
+        world.run(100ms);
+    }
+    world.restore(talker, 0);
+    world.restore(talker, 1);
+    world.run(20s);
+    CHECK(world.daemon(0).events_of(EventKind::SampleLost) == (is_filled ? 0 : 1));
+    world.end_application(talker, Ending::farewell);
+    world.replace(1);
+    world.start_daemon(1);
+    world.sync();
+    CHECK(world.is_incomplete(0) == !is_filled);
+    CHECK(world.is_incomplete(1) == !is_filled);
+}
+
+TEST_CASE("replication: a writer's exit just after a new server's start does not stall the fetch") {
+    const int exit_ms = GENERATE(range(20, 420, 40));
+    CAPTURE(exit_ms);
+    LinkConditions conditions;
+    conditions.min_delay = conditions.max_delay = 20ms;
+    Servers world(1, conditions);
+    world.start_daemon(0);
+    Application& talker = world.start_application(vendor::eclipse);
+    world.write(world.matched_writer(talker), 3);
+    world.run(1s);
+    world.sweep_interval = 50ms;
+    world.start_daemon(1);
+    const MonoTime start = world.now().mono;
+    world.run(exit_ms * 1ms);
+    world.end_application(talker, Ending::farewell);
+    world.sync();
+    CHECK(world.now().mono - start < 3s);
+    CHECK(world.daemon(1).events_of(EventKind::TopicIncomplete) == 0);
 }
 
 TEST_CASE("replication: answers cost an uninvolved node no packet") {
@@ -333,8 +433,14 @@ TEST_CASE("replication: a message is read whole or not at all, and may grow") {
     message.requests[0].held.ranges[source] = {{{1}, {4}}, {{7}, max_sequence_number}};
     message.replies = {{8, {{{0x303}, true}}, true, 0x8000'0001}};
     Buffer bytes = service::encode(message);
+    // The first version lacks the number of losses and the offer's flag.
     for (std::size_t size = 0; size < bytes.size(); ++size)
-        CHECK_FALSE(service::decode_sync_message(ByteView(bytes).first(size)));
+        CHECK(service::decode_sync_message(ByteView(bytes).first(size)) ==
+              (size == bytes.size() - 2 ? std::optional(message) : std::nullopt));
+    message.replies[0].offers[0].is_held = true;
+    message.replies[0].losses = {
+        {{0x303}, service::Loss::Cause::rejected, 2, "depth", {source, {9}}, 10}};
+    bytes = service::encode(message);
     CHECK(service::decode_sync_message(bytes) == message);
     bytes.push_back(9);
     CHECK(service::decode_sync_message(bytes) == message);

@@ -212,6 +212,12 @@ class Service : public fast_dds::DomainParticipantListener {
                                   bool& /*should_be_ignored*/) override {
         on_reader(status, data.guid, data.user_data.data_vec());
     }
+    void on_data_writer_discovery(fast_dds::DomainParticipant* /*participant*/,
+                                  fast_rtps::WriterDiscoveryStatus status,
+                                  const fast_dds::PublicationBuiltinTopicData& data,
+                                  bool& /*should_be_ignored*/) override {
+        on_writer(status, data.guid, data.user_data.data_vec());
+    }
     void on_participant_discovery(fast_dds::DomainParticipant* /*participant*/,
                                   fast_rtps::ParticipantDiscoveryStatus status,
                                   const fast_dds::ParticipantBuiltinTopicData& data,
@@ -223,6 +229,11 @@ class Service : public fast_dds::DomainParticipantListener {
     void on_subscriber_discovery(fast_dds::DomainParticipant* /*participant*/,
                                  fast_rtps::ReaderDiscoveryInfo&& news) override {
         on_reader(news.status, news.info.guid(), news.info.m_qos.m_userData.data_vec());
+    }
+    using fast_dds::DomainParticipantListener::on_publisher_discovery;
+    void on_publisher_discovery(fast_dds::DomainParticipant* /*participant*/,
+                                fast_rtps::WriterDiscoveryInfo&& news) override {
+        on_writer(news.status, news.info.guid(), news.info.m_qos.m_userData.data_vec());
     }
     using fast_dds::DomainParticipantListener::on_participant_discovery;
     void on_participant_discovery(fast_dds::DomainParticipant* /*participant*/,
@@ -248,6 +259,11 @@ class Service : public fast_dds::DomainParticipantListener {
         bool is_acknowledged = false;     // by all readers, or they have gone
         std::set<detail::Id> matched;     // afterwards, where Fast DDS can tell
         detail::Seconds trusted_from{0};  // otherwise: when the listener has heard of a lost reader
+    };
+
+    struct Answer {
+        durability_detail_answer verdict = DURABILITY_DETAIL_NO_ANSWER;
+        bool is_expected = false;  // the daemon answers questions, and one was asked
     };
 
     // Numbers of daemons.
@@ -317,6 +333,18 @@ class Service : public fast_dds::DomainParticipantListener {
             writer.second = writer.second && stores == reader.stores(writer.first);
         }
         reader.user_data = user_data;
+    }
+
+    // Behind a discovery server, a writer carries the answers to readers.
+    template <class Status>
+    void on_writer(Status status,
+                   const fast_rtps::GUID_t& guid,
+                   const std::vector<uint8_t>& user_data) {
+        const std::lock_guard<std::mutex> lock(mutex_);
+        answers_.erase(detail::id_of(guid));
+        if ((status == Status::DISCOVERED_WRITER || status == Status::CHANGED_QOS_WRITER) &&
+            durability_detail_contains(user_data.data(), user_data.size(), "durabilityd.answers="))
+            answers_[detail::id_of(guid)] = user_data;
     }
 
     // Another thread of Fast DDS may reallocate a participant's properties during the callback. Its
@@ -418,29 +446,30 @@ class Service : public fast_dds::DomainParticipantListener {
                 continue;
             counted = reader.first;
             ++tally.storing;
-            const std::vector<uint8_t>* const text =
-                evidence.question != 0 ? answers_of(reader.first) : nullptr;
-            const auto answer = text != nullptr ? answer_in(*text, writer, evidence.question)
-                                                : DURABILITY_DETAIL_NO_ANSWER;
+            const Answer answer = answer_of(reader.first, writer, evidence.question);
             // A daemon that has answered before may have been replaced by an older release.
             const bool is_trusted =
-                answer == DURABILITY_DETAIL_NO_ANSWER && evidence.trusted_from.count() > 0 &&
-                waited >= evidence.trusted_from + detail::Seconds(text == nullptr ? 0 : 1);
-            if (answer >= DURABILITY_DETAIL_PARTIAL || is_trusted ||
+                answer.verdict == DURABILITY_DETAIL_NO_ANSWER &&
+                evidence.trusted_from.count() > 0 &&
+                waited >= evidence.trusted_from + detail::Seconds(answer.is_expected ? 1 : 0);
+            if (answer.verdict >= DURABILITY_DETAIL_PARTIAL || is_trusted ||
                 evidence.matched.count(reader.first) != 0)
                 ++tally.present;
-            if (answer == DURABILITY_DETAIL_COMPLETE) --tally.late;
+            if (answer.verdict == DURABILITY_DETAIL_COMPLETE) --tally.late;
         }
         return tally;
     }
 
-    // Null: the daemon of that reader answers no questions.
-    const std::vector<uint8_t>* answers_of(const detail::Id& reader) const {
+    // What the daemon of that reader has told the writer.
+    Answer answer_of(const detail::Id& reader, const detail::Id& writer, uint64_t question) const {
+        Answer answer;
         for (const auto& text : answers_) {
-            if (durability_detail_is_from(text.second.data(), text.second.size(), reader.data()))
-                return &text.second;
+            if (!durability_detail_is_from(text.second.data(), text.second.size(), reader.data()))
+                continue;
+            answer.is_expected = question != 0;
+            answer.verdict = std::max(answer.verdict, answer_in(text.second, writer, question));
         }
-        return nullptr;
+        return answer;
     }
 
     static durability_detail_answer answer_in(const std::vector<uint8_t>& text,
@@ -460,7 +489,7 @@ class Service : public fast_dds::DomainParticipantListener {
     std::mutex qos_mutex_;  // Fast DDS calls the listener within set_qos()
     std::mutex mutex_;
     std::map<detail::Id, Reader> readers_;
-    std::map<detail::Id, std::vector<uint8_t>> answers_;  // the last message of each daemon
+    std::map<detail::Id, std::vector<uint8_t>> answers_;  // by the daemon's endpoint
     std::map<detail::Id, bool> daemons_;  // their participants, and whether they answer questions
     // By writer: when it may have begun to write. 0: its first samples are stored.
     std::map<detail::Id, int64_t> first_writes_;

@@ -1,7 +1,7 @@
-// The latest answers to each process that has asked, in the text of durabilityd-client(7). No I/O.
+// The latest answers to the endpoints that have asked, in the text of durabilityd-client(7). No
+// I/O.
 #pragma once
 
-#include "discovery/peer_facts.hpp"
 #include "participant/participant.hpp"
 
 #include <deque>
@@ -18,7 +18,8 @@ class AnswerBoard {
 
     // Shows the participant that this daemon answers questions.
     void greet(const GuidPrefix& participant);
-    void answer(const Guid& endpoint,
+    // The replay participant must know the endpoint's participant.
+    void answer(const discovery::EndpointData& endpoint,
                 std::uint64_t question,
                 std::string_view verdict,
                 MonoTime now);
@@ -31,15 +32,25 @@ class AnswerBoard {
         std::string text;
         MonoTime given;
     };
-    // The replay participant must know the participant.
-    [[nodiscard]] GuidPrefix process_of(const GuidPrefix& participant) const {
-        return discovery::process_of(replay_.spdp().find(participant)->data);
-    }
+    using Answers = std::deque<Answer>;
+    // A discovery server shows a client only the counterparts of its own endpoints. So one such
+    // counterpart, which matches nothing, carries the answers to a topic's readers or writers.
+    struct Counterpart {
+        std::string topic;
+        Answers answers{};
+    };
+
+    [[nodiscard]] GuidPrefix process_of(const GuidPrefix& participant) const;
+    // Marks the list as unsent. Null: there are too many counterparts.
+    [[nodiscard]] Answers* answers_to(const discovery::EndpointData& endpoint);
+    [[nodiscard]] Buffer text_of(const Answers& answers) const;
 
     participant::Participant& replay_;
     GuidPrefix ingest_;
-    std::map<GuidPrefix, std::deque<Answer>> processes_;
+    std::map<GuidPrefix, Answers> processes_;
     std::set<GuidPrefix> unsent_;  // participants
+    std::map<EntityId, Counterpart> counterparts_;
+    std::set<EntityId> unannounced_;
 };
 
 }  // namespace durability::service

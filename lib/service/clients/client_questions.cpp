@@ -156,8 +156,10 @@ void ClientQuestions::tick(MonoTime now) {
             const std::string_view verdict = guid.entity.is_writer()
                                                  ? judge_writer(guid, question, now)
                                                  : judge_reader(guid, question, now);
-            if (verdict.empty()) continue;
-            board_.answer(guid, question.number, verdict, now);
+            const auto& side = guid.entity.is_writer() ? parts_.ingest_side : parts_.replay_side;
+            const discovery::EndpointData* const endpoint = side.sedp().find(guid);
+            if (verdict.empty() || endpoint == nullptr) continue;
+            board_.answer(*endpoint, question.number, verdict, now);
         }
         open_.erase(std::prev(at));
     }

@@ -86,6 +86,15 @@ void DaemonCopies::drop_replaced(const std::string& topic,
         drop_copied_puts(*group, is_replaced);
 }
 
+void DaemonCopies::hold_new(const ServedGroup& group, const std::set<Guid>& earlier_authors) {
+    for (const Guid& source : group.authors) {
+        const Publisher& publisher = sources_.of(source);
+        if (!earlier_authors.contains(source) && !publisher.is_of_earlier_boot &&
+            is_daemon_copy(source, publisher))
+            sources_.amend(source, [](Publisher& copy) { copy.is_of_earlier_boot = true; });
+    }
+}
+
 bool DaemonCopies::has_own_state(const std::string& topic) const {
     const auto is_own = [this](const Guid& source) {
         return !is_daemon_copy(source, sources_.of(source));

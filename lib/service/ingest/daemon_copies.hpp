@@ -6,6 +6,7 @@
 #include "service/core/context.hpp"
 
 #include <functional>
+#include <set>
 
 namespace durability::service {
 
@@ -32,6 +33,8 @@ class DaemonCopies {
     void drop_replaced(const std::string& topic,
                        const Guid& source,
                        const discovery::Location& sender);
+    // The group's further copies wait for the rule's `hold`, as samples from before a reboot do.
+    void hold_new(const ServedGroup& group, const std::set<Guid>& earlier_authors);
 
   private:
     [[nodiscard]] bool has_own_state(const std::string& topic) const;

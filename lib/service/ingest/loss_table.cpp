@@ -114,6 +114,12 @@ void LossTable::add(const ServedGroup& group, const store::SamplesDropped& dropp
     insert(group, std::move(loss), now);
 }
 
+void LossTable::add_inherited(const ServedGroup& group, Loss loss, Now now) {
+    const std::uint64_t values = replacing_values(group.meta.contract);
+    if (!group.meta.key.keyed && values > 0) loss.instances[store::unkeyed_instance] = {values};
+    insert(group, std::move(loss), now);
+}
+
 void LossTable::insert(const ServedGroup& group, Loss loss, Now now) {
     if (group.policy.is_cover() || is_observed(group)) return;
     const GroupKey& key = group.meta.key;
@@ -151,17 +157,39 @@ void LossTable::insert(const ServedGroup& group, Loss loss, Now now) {
     const Loss& added = *losses.insert(place, std::move(loss));
     if (!is_steady || entry.has_saved_keys) save(entry);
     if (!is_fetched) return report(added, now);
-    unreported_.try_emplace(key, now.mono);
+    unreported_.emplace(key, Unreported{now.mono});
+}
+
+void LossTable::report_lost(const ServedGroup& group,
+                            const SourceWriter& writer,
+                            SequenceRange lost,
+                            Now now) {
+    const auto [first, last] = lost;
+    const Event event = make_event(EventKind::SampleLost,
+                                   {{"topic", group.meta.key.topic},
+                                    {"writer", to_string(writer.data.guid)},
+                                    {"first", std::to_string(first.value)},
+                                    {"last", std::to_string(last.value)},
+                                    {"count", std::to_string(last.value - first.value + 1)}});
+    const auto waiting = unreported_.find(group.meta.key);
+    if (waiting == unreported_.end()) {
+        context_.report(event, to_string(writer.source), now);
+    } else {
+        waiting->second.lost_samples.try_emplace(writer.source, event);
+    }
 }
 
 void LossTable::report_unfilled(Now now) {
     std::erase_if(unreported_, [&](const auto& entry) {
-        const auto& [key, since] = entry;
+        const auto& [key, waiting] = entry;
         const Loss* const loss = find(key);
         if (loss == nullptr) return true;
-        if (context_.peer_sync->is_fetching(key.topic,
-                                            std::min(now.mono, after(since, Timing::peer_silence))))
+        if (context_.peer_sync->is_fetching(
+                key.topic, std::min(now.mono, after(waiting.since, Timing::peer_silence))))
             return false;
+        for (const auto& [source, event] : waiting.lost_samples) {
+            if (concerns(key, source)) context_.report(event, to_string(source), now);
+        }
         report(*loss, now);
         return true;
     });

@@ -1,6 +1,6 @@
 // What each group lacks of the samples that its writers asked to keep. A loss stays until nothing
 // can be missing, or the operator dismisses it. Keeps its records in the store, and reports
-// TopicIncomplete. No I/O.
+// TopicIncomplete and SampleLost. No I/O.
 #pragma once
 
 #include "service/core/context.hpp"
@@ -35,6 +35,13 @@ class LossTable {
              std::uint64_t later,
              Now now);
     void add(const ServedGroup& group, const store::SamplesDropped& dropped, Now now);
+    // Another daemon has sent the group's history, which lacks these samples.
+    void add_inherited(const ServedGroup& group, Loss loss, Now now);
+    // Raises SampleLost, after the fetch if other daemons may still fill the recorded loss.
+    void report_lost(const ServedGroup& group,
+                     const SourceWriter& writer,
+                     SequenceRange lost,
+                     Now now);
 
     // The writer has sent this sample. True: on_stored() must hear of it.
     [[nodiscard]] bool on_received(const ServedGroup& group, const SampleId& id) {
@@ -69,6 +76,10 @@ class LossTable {
         LossRecord record;
         bool has_saved_keys{false};  // which a further loss makes wrong
     };
+    struct Unreported {
+        MonoTime since;
+        std::map<Guid, Event> lost_samples{};  // the first SampleLost of each source
+    };
     void insert(const ServedGroup& group, Loss loss, Now now);
     [[nodiscard]] bool follow_writer(const ServedGroup& group, const SampleId& id);
     // True: the sample has replaced the last of what is missing.
@@ -81,7 +92,7 @@ class LossTable {
     Context& context_;
     const SourceTable& sources_;
     std::map<GroupKey, Entry> groups_;
-    std::map<GroupKey, MonoTime> unreported_;  // the groups whose report waits, and since when
+    std::map<GroupKey, Unreported> unreported_;  // the groups whose report waits for a fetch
     MonoTime expiry_due_{MonoTime::min()};
 };
 

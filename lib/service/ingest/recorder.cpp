@@ -123,6 +123,7 @@ void Recorder::skip(ServedGroup& group,
     const SequenceNumber last =
         std::max(range.number, status ? status->announced_last : range.number);
     std::optional<Loss> loss;
+    bool is_reported = false;
     if (range.too_large) {
         if (!group.is_outranked(source)) group.lacks_newest = true;
         count_oversized(group, source.source, numbers);
@@ -149,9 +150,7 @@ void Recorder::skip(ServedGroup& group,
         // A table of depth 1 would not retain a replaced value, and neither would crash cover.
         const bool is_replaced = !loss && last > range.number && group.meta.contract.depth == 1 &&
                                  group.meta.contract.history == ContractHistory::keep_last;
-        if (range.lost && !is_replaced && !group.policy.is_cover() &&
-            !context_.peer_sync->has_peers())
-            report_lost(group, range.writer, numbers, now);
+        is_reported = range.lost && !is_replaced && !group.policy.is_cover();
     }
     Now noticed = now;
     if (const Loss* const known = losses_.find(group.meta.key, {source.source, range.number}))
@@ -162,6 +161,7 @@ void Recorder::skip(ServedGroup& group,
     if (loss)
         losses_.add(
             group, source, *loss, static_cast<std::uint64_t>(last.value - range.number.value), now);
+    if (is_reported) losses_.report_lost(group, source, numbers, now);
     // A writer drops a sample for its depth only when it has a later one of the instance.
     const bool is_unreplaced =
         (loss && loss->cause == Loss::Cause::before_match) || last == range.number;
@@ -490,21 +490,6 @@ void Recorder::open_windows(Now now) {
 }
 
 // --- events
-
-void Recorder::report_lost(const ServedGroup& group,
-                           const Guid& writer,
-                           SequenceRange lost,
-                           Now now) {
-    const auto [first, last] = lost;
-    context_.report(make_event(EventKind::SampleLost,
-                               {{"topic", group.meta.key.topic},
-                                {"writer", to_string(writer)},
-                                {"first", std::to_string(first.value)},
-                                {"last", std::to_string(last.value)},
-                                {"count", std::to_string(last.value - first.value + 1)}}),
-                    to_string(writer),
-                    now);
-}
 
 void Recorder::report_unusable(const SampleVerdict& verdict,
                                ServedGroup& group,

@@ -54,7 +54,6 @@ class Recorder {
     // Appends the batch to the store's commands.
     void submit();
     void forget(const ServedGroup& group);
-    void report_lost(const ServedGroup& group, const Guid& writer, SequenceRange lost, Now now);
 
     // Samples of groups with ServedGroup::is_minded, since the last call. Those that may lose by
     // OWNERSHIP are left to store::SamplesWon.

@@ -520,10 +520,6 @@ void WriterTable::report_unreceived(const ServedGroup& group,
         return;
     }
     if (status->announced_last <= status->received || checks_.contains(data.guid)) return;
-    // A writer that ends under backpressure takes its unreceived samples with it.
-    if (!parts_.gate.exhausted_limit(data.guid).empty())
-        parts_.recorder.report_lost(
-            group, data.guid, {next(status->received), status->announced_last}, now);
     const bool is_before_match =
         forgets && !source.has_written && status->announced_first > status->announced_last;
     loss.cause = is_before_match ? Loss::Cause::before_match : Loss::Cause::writer_ended;
@@ -531,6 +527,9 @@ void WriterTable::report_unreceived(const ServedGroup& group,
         static_cast<std::uint64_t>(status->announced_last.value - status->received.value);
     loss.last = status->announced_last;
     parts_.losses.add(group, source, loss, later, now);
+    // A writer that ends under backpressure takes its unreceived samples with it.
+    if (!parts_.gate.exhausted_limit(data.guid).empty())
+        parts_.losses.report_lost(group, source, {next(status->received), loss.last}, now);
 }
 
 void WriterTable::withdraw(ServedGroup& group, Now now) {

@@ -107,10 +107,7 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
     // Every round waits for the reader. Another daemon orders values itself, and delays its
     // acknowledgements until it has them.
     Circumstances result = reader_readiness(scope);
-    if (reader.only_on_request) {
-        result.publisher_until = scope.facts.hold_until(group, reader);
-        return result;
-    }
+    if (reader.only_on_request) return result;
 
     // An application's round waits for the writers that the daemon knows.
     result.answers_until =

@@ -217,7 +217,8 @@ bool Delivery::on_known_by(const Guid& reader, bool has_matched) {
 bool Delivery::on_request(const Guid& reader, const HistoryRequest& request) {
     LateReader& late = readers_.at(reader);
     if (late.asked && late.asked->request.ticket == request.ticket) return false;
-    late.asked = RequestProgress{request};
+    late.asked = RequestProgress{.request = request,
+                                 .contested = late.asked ? late.asked->contested : std::nullopt};
     const bool is_refused = !late.wants_history() || !late.cure.empty();
     if (is_refused || late.data.qos.reliability != ReliabilityKind::reliable ||
         late.data.disable_positive_acks) {

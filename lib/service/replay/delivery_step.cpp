@@ -27,24 +27,6 @@ std::string summary_of(const Decision& decision) {
     return fmt::format("{}", fmt::join(parts, "; "));
 }
 
-// A writer without a history still sends a new reader what some other reader has not acknowledged.
-// If an idle standby does so and the primary does not, the standby owns those instances there, and
-// the daemon's values lose.
-bool may_lose_to_standby(const ServedGroup& group, const RoundInput& input, WallTime now) {
-    if (group.meta.key.ownership != OwnershipKind::exclusive ||
-        group.last_written > now - Timing::unreachable)
-        return false;
-    std::int32_t sending = 0;
-    std::int32_t silent = 0;
-    for (const auto& [guid, writer] : group.writers) {
-        const WriterShare* const share = input.share(writer.source);
-        if (share == nullptr || share->held.last.value == 0) continue;
-        std::int32_t& strongest = share->held.empty() ? silent : sending;
-        strongest = std::max(strongest, writer.data.qos.ownership_strength);
-    }
-    return sending > 0 && silent > sending;
-}
-
 Event order_unverified(const LateReader& reader, std::string writer, std::string effect) {
     return make_event(EventKind::OrderUnverified,
                       {{"topic", reader.data.topic},
@@ -62,6 +44,7 @@ MonoTime Delivery::step(Now now) {
         reader.settling.step(scope(reader, now.mono));
         due = std::min(due, monitor(reader, now.mono));
         if (record_doubts(reader, now.mono)) progress_.save(key_);
+        if (reader.asked) due = std::min(due, reader.asked->review(now.mono));
         if (reader.state == State::done && reader.wants_history()) reopen(reader, now.mono);
     }
     if (ticket_ == 0) due = std::min(due, start_ready(now));
@@ -314,10 +297,10 @@ void Delivery::continue_search(Now now) {
 void Delivery::end_deciding(LateReader& reader, Now now) {
     Decision& decision = reader.decision;
     reader.has_decided = true;
-    if (reader.asked && reader.asked->phase == RequestProgress::Phase::in_round)
-        reader.asked->is_unable =
-            is_unable(reader) ||
-            (!reader.is_daemon() && may_lose_to_standby(group_, reader.round.input(), now.wall));
+    if (reader.asked && reader.asked->phase == RequestProgress::Phase::in_round) {
+        reader.asked->is_unable = is_unable(reader);
+        reader.asked->note_contested(reader.round.contested().arrivals(), now.mono);
+    }
     reader.withheld.merge(decision.withheld);
     const bool is_large = decision.promised_octets > small_history;
     for (const auto& [source, arrivals] : decision.promised)

@@ -2,9 +2,12 @@
 // duplicates and orders values itself, so its round leaves nothing to live writers. Plain values.
 #pragma once
 
+#include "base/time.hpp"
 #include "model/source_numbers.hpp"
+#include "service/core/arrival_set.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <utility>
 
 namespace durability::service {
@@ -26,6 +29,7 @@ struct RequestProgress {
     enum class Phase : std::uint8_t {
         open,
         in_round,
+        contested,  // the answer waits for a live writer; see ContestedValues
         served
     };
 
@@ -35,6 +39,21 @@ struct RequestProgress {
     // A sample of the round was evicted before it was read, so its replacement is still owed.
     bool has_evicted{false};
     int rounds{0};
+    std::optional<ArrivalSet> contested{};  // by the reader's last requested round
+    MonoTime review_at{MonoTime::min()};
+    Duration review_delay{std::chrono::milliseconds{200}};
+
+    // The reviews get rarer, because idle writers may never correct these values.
+    void note_contested(ArrivalSet values, MonoTime now) {
+        contested = std::move(values);
+        review_at = after(now, review_delay);
+        review_delay += review_delay / 4;
+    }
+    // Returns when the next review is due.
+    MonoTime review(MonoTime now) {
+        if (phase == Phase::contested && now >= review_at) phase = Phase::open;
+        return phase == Phase::contested ? review_at : MonoTime::max();
+    }
 
     // A busy topic has evictions in every round. `is_settled`: its live writers reach the reader.
     void end_round(bool is_settled) {
@@ -42,7 +61,8 @@ struct RequestProgress {
         if (phase != Phase::in_round) return;
         const bool goes_on =
             std::exchange(has_evicted, false) && (++rounds < most_rounds || !is_settled);
-        phase = goes_on ? Phase::open : Phase::served;
+        const Phase ended = contested && !contested->empty() ? Phase::contested : Phase::served;
+        phase = goes_on ? Phase::open : ended;
     }
 };
 

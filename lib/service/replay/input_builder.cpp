@@ -95,6 +95,8 @@ void add_share(const ReaderScope& scope, const Guid& guid, const Pair& pair, Rou
     const WriterEvidence evidence = scope.evidence(guid, pair);
     WriterShare& share = input.shares[source];
     share.held = pair.held();
+    share.outranks_daemon = own != nullptr && own->data.qos.ownership == OwnershipKind::exclusive &&
+                            own->data.qos.ownership_strength > 0;
     // The stored numbers of a persistence GUID that holds nothing may be those of an earlier run.
     if (pair.answer() == Pair::Answer::given && !pair.has_ended() &&
         (source == guid || !pair.held().empty()))
@@ -108,8 +110,6 @@ void add_share(const ReaderScope& scope, const Guid& guid, const Pair& pair, Rou
         input.sparse_writers.try_emplace(source, WriterDepth{}, SequenceRange{});
     if (own == nullptr) return;
 
-    const EndpointQos& qos = own->data.qos;
-    share.outranks_daemon = qos.ownership == OwnershipKind::exclusive && qos.ownership_strength > 0;
     for (const auto& [origin, numbers] : own->relayed.within(share.history))
         input.shares[origin].relayed.push_back({numbers, source});
     std::optional<WriterDepth> depth = depth_of(own->data);
@@ -150,7 +150,8 @@ void add_answers(const ReaderScope& scope, RoundInput& input) {
 
 // A reader that asks lacks whatever it has neither acknowledged nor named, and no sample can harm
 // it. Crash cover still serves only for a crashed writer.
-void add_request(const LateReader& reader, RoundInput& input) {
+void add_request(const ReaderScope& scope, RoundInput& input) {
+    const LateReader& reader = scope.reader;
     input.is_requested = reader.has_request(RequestProgress::Phase::in_round) && !input.is_cover;
     if (!input.is_requested && !reader.only_on_request) return;
     input.reader.missing = {};
@@ -161,8 +162,22 @@ void add_request(const LateReader& reader, RoundInput& input) {
     input.reader.held = reader.asked->request.held;
     input.is_resend_only = false;
     input.gaps = {.evicts = input.gaps.evicts};
-    for (auto& [source, share] : input.shares)
-        share = {.fence = share.fence, .held = share.held};
+    for (auto& [source, share] : input.shares) {
+        share.history = {};
+        share.relayed.clear();
+        // No window opens for a history that the daemon sends itself.
+        share.is_sent =
+            share.is_sent || scope.now >= after(reader.appeared, Timing::periodic_repair);
+    }
+    if (reader.is_daemon() || scope.group.meta.key.ownership != OwnershipKind::exclusive) return;
+    // The reader has later values from their writers.
+    const MonoTime discovered = after(reader.present_since, Timing::unreachable);
+    if (reader.asked->contested) {
+        input.reader.contested = *reader.asked->contested;
+    } else {
+        input.reader.contestable_through =
+            scope.progress.arrival_at(std::min(scope.now, discovered));
+    }
 }
 
 }  // namespace
@@ -195,7 +210,7 @@ RoundInput build_round_input(const ReaderScope& scope,
     add_writers(scope, scope.group, input);
     add_answers(scope, input);
     add_unheard(scope, input);
-    add_request(reader, input);
+    add_request(scope, input);
     return input;
 }
 

@@ -61,6 +61,12 @@ void PeerSession::on_message(SyncMessage message, MonoTime now) {
         for (auto& [topic, fetch] : fetches_)
             fetch.on_reply(reply);
     }
+    for (const SyncRequest& request : message.requests) {
+        unwanted_.erase(request.topic);
+        if (std::ranges::count(request.channels, Guid{}, &SyncRequest::Channel::reader) > 0 &&
+            !parts_.context.groups.of_topic(request.topic).empty())
+            unwanted_.insert(request.topic);
+    }
     received_ = std::move(message);
 }
 
@@ -161,7 +167,8 @@ MonoTime PeerSession::due_since(const std::string& topic) const {
 }
 
 bool PeerSession::is_fetching(const std::string& topic, MonoTime time) const {
-    if (due_since(topic) > time || !is_reachable()) return false;
+    const MonoTime due = due_since(topic);
+    if (due == MonoTime::max() || due > time || !is_reachable()) return false;
     if (!has_listed_) return !is_listing_overdue_;
     if (const auto running = fetches_.find(topic); running != fetches_.end())
         return !running->second.is_stalled();
@@ -181,6 +188,14 @@ bool PeerSession::may_have_more(const discovery::EndpointData& reader, MonoTime 
                       (discovery::match(*writer, reader) == discovery::MismatchReason::none ||
                        discovery::may_match(*writer, reader));
            });
+}
+
+std::vector<std::string> PeerSession::unwanted_topics() const {
+    std::vector<std::string> topics;
+    std::ranges::copy_if(unwanted_, std::back_inserter(topics), [this](const std::string& topic) {
+        return !parts_.context.groups.of_topic(topic).empty();
+    });
+    return topics;
 }
 
 SyncState PeerSession::state(std::uint64_t own_last_change) const {

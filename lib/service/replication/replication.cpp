@@ -142,6 +142,8 @@ std::vector<OtherDaemonStatus> Replication::status(MonoTime now) const {
         const Duration silence = now - std::max(remote->announced, remote->found);
         if (silence > Timing::peer_silence) state = SyncState::unreachable;
         daemons.push_back({said.host, to_string(peer), said.priority, state, silence});
+        if (session != sessions_.end())
+            daemons.back().declined_topics = session->second.unwanted_topics();
     }
     return daemons;
 }

@@ -2,6 +2,7 @@
 
 #include "base/byte_strings.hpp"
 
+#include <algorithm>
 #include <concepts>
 
 namespace durability::service {
@@ -15,6 +16,15 @@ void sync_fields(Codec& codec, Value& v) {
     if constexpr (std::same_as<Plain, SyncMessage>) {
         codec(v.run, v.receiver_run, v.last_announcement.value, v.last_change, v.changes);
         codec(v.caught_up_with, v.requests, v.replies);
+        // The first version of the message ends here.
+        if (codec.has_ended()) return;
+        for (auto& reply : v.replies) {
+            codec(reply.losses);
+            for (auto& offer : reply.offers)
+                codec(offer.is_held);
+        }
+    } else if constexpr (std::same_as<Plain, GroupLoss>) {
+        codec(v.writer.value, v.cause, v.samples, v.limit, v.gap, v.lifetime_ns);
     } else if constexpr (std::same_as<Plain, SyncRequest>) {
         codec(v.ticket, v.topic, v.is_first, v.channels, v.held.ranges, v.gaps);
     } else if constexpr (std::same_as<Plain, SyncReply>) {
@@ -40,6 +50,8 @@ struct SyncEncoder {
     ByteWriter out;
 
     void operator()(const auto&... values) { (put(values), ...); }
+    static bool has_ended() { return false; }
+    void put(Loss::Cause cause) { out.u8(static_cast<std::uint8_t>(cause)); }
     void put(bool value) { out.u8(value ? 1 : 0); }
     void put(HistoryKind kind) { put(kind == HistoryKind::keep_all); }
     void put(const Guid& guid) { out.bytes(to_octets(guid)); }
@@ -71,6 +83,10 @@ struct SyncDecoder {
     ByteReader in;
 
     void operator()(auto&... values) { (get(values), ...); }
+    [[nodiscard]] bool has_ended() const { return in.remaining() == 0; }
+    void get(Loss::Cause& cause) {
+        cause = std::min(static_cast<Loss::Cause>(in.u8()), Loss::Cause::incomplete_set);
+    }
     void get(bool& value) { value = in.u8() != 0; }
     void get(HistoryKind& kind) {
         kind = in.u8() != 0 ? HistoryKind::keep_all : HistoryKind::keep_last;

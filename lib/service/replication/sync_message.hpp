@@ -5,6 +5,7 @@
 #include "base/bytes.hpp"
 #include "model/qos.hpp"
 #include "model/source_numbers.hpp"
+#include "service/ingest/loss.hpp"
 
 #include <optional>
 #include <string>
@@ -43,11 +44,24 @@ struct GroupOffer {
     bool stays_on_host{false};
     QosDuration lifespan{infinite_qos_duration};
     DurabilityServiceQos retention{};
+    bool is_held{false};  // its samples still wait for a publisher, by the rule's `hold`
     friend bool operator==(const GroupOffer&, const GroupOffer&) = default;
+};
+
+// What the history of a group lacks; see Loss.
+struct GroupLoss {
+    EntityId writer;
+    Loss::Cause cause{};
+    std::uint64_t samples{0};
+    std::string limit{};
+    SyncRequest::Gap gap{};
+    std::int64_t lifetime_ns{0};
+    friend bool operator==(const GroupLoss&, const GroupLoss&) = default;
 };
 
 struct SyncReply {
     static constexpr std::size_t most_offers = 4;
+    static constexpr std::size_t most_losses = 2;
 
     std::uint64_t ticket{0};
     // Groups that the request does not name. Empty: the request's readers have all samples.
@@ -55,6 +69,7 @@ struct SyncReply {
     bool is_partial{false};  // the sender has samples that it cannot send yet
     // A bit for each of the request's gaps: the sender has recorded that source without a loss.
     std::uint32_t filled_gaps{0};
+    std::vector<GroupLoss> losses{};
     friend bool operator==(const SyncReply&, const SyncReply&) = default;
 };
 

@@ -42,18 +42,35 @@ std::uint32_t filled_gaps(const DomainParts& parts,
     return filled;
 }
 
+bool is_held(const DomainParts& parts, const ServedGroup& group, MonoTime now) {
+    const Duration hold = hold_of(group.rule);
+    return hold > Duration{} && std::ranges::any_of(group.authors, [&](const Guid& source) {
+               const Publisher& publisher = parts.sources.of(source);
+               return publisher.is_of_earlier_boot && now < after(publisher.held_since, hold);
+           });
+}
+
+// The latest loss stands for all. It names no source if there are others, so no copy can end it.
+void add_loss(const DomainParts& parts, const ServedGroup& group, SyncReply& reply) {
+    const LossTable& losses = parts.ingest.losses();
+    const Loss* const loss = losses.find(group.meta.key);
+    if (loss == nullptr || reply.losses.size() == SyncReply::most_losses) return;
+    const Guid source = losses.of_topic(loss->topic).size() == 1 ? loss->writer : Guid{};
+    reply.losses.push_back({group.replay.guid.entity,
+                            loss->cause,
+                            loss->samples,
+                            loss->limit,
+                            {source, loss->last},
+                            loss->lifetime.count()});
+}
+
 HistoryAnswer send_history(const DomainParts& parts,
                            const SyncRequest::Channel& channel,
-                           const HistoryRequest& request,
-                           MonoTime now) {
+                           const HistoryRequest& request) {
     const Delivery* const delivery = parts.replay.deliveries().find(channel.writer, channel.reader);
     if (delivery == nullptr) return HistoryAnswer::pending;
-    const LateReader& reader = delivery->readers().at(channel.reader);
-    if (!reader.is_daemon()) return HistoryAnswer::unable;
-    const HistoryAnswer answer =
-        parts.replay.request_history(channel.writer, channel.reader, request);
-    // A rule's `hold` may last until an application needs the topic.
-    return delivery->waits_for(reader, now) == Wait::publisher ? HistoryAnswer::unable : answer;
+    if (!delivery->readers().at(channel.reader).is_daemon()) return HistoryAnswer::unable;
+    return parts.replay.request_history(channel.writer, channel.reader, request);
 }
 
 }  // namespace
@@ -80,7 +97,8 @@ std::optional<SyncReply> serve_sync_request(const DomainParts& parts,
             reply.offers.push_back({writer,
                                     meta.key.stays_on_host,
                                     meta.qos.lifespan,
-                                    meta.qos.durability_service.value_or(DurabilityServiceQos{})});
+                                    meta.qos.durability_service.value_or(DurabilityServiceQos{}),
+                                    is_held(parts, *group, now)});
         } else if (channel->reader != Guid{}) {
             wanted.emplace_back(group, *channel);
         }
@@ -93,10 +111,11 @@ std::optional<SyncReply> serve_sync_request(const DomainParts& parts,
     bool is_pending = !request.gaps.empty() && parts.ingest.writers().delays(request.topic);
     const HistoryRequest history{ticket, request.held, request.is_first};
     for (const auto& [group, channel] : wanted) {
-        const HistoryAnswer answer = send_history(parts, channel, history, now);
+        const HistoryAnswer answer = send_history(parts, channel, history);
         is_pending = is_pending || answer == HistoryAnswer::pending;
         reply.is_partial = reply.is_partial || answer == HistoryAnswer::unable;
         reply.filled_gaps |= filled_gaps(parts, *group, request);
+        add_loss(parts, *group, reply);
     }
     return is_pending ? std::nullopt : std::optional(reply);
 }

@@ -25,12 +25,15 @@ TopicFetch::TopicFetch(
       progress_at_(now) {}
 
 bool TopicFetch::step(Now now) {
+    hold_copies();
     watch_progress(now.mono);
     if (phase_ == Phase::opening && open_channels(now)) list_numbers(Phase::listing);
     if (!listings_.empty()) return false;
     if (phase_ == Phase::listing) make_request();
-    if (phase_ == Phase::verifying) end_filled_losses();
-    return phase_ == Phase::verifying;
+    if (phase_ != Phase::verifying) return false;
+    end_filled_losses();
+    inherit_losses(now);
+    return true;
 }
 
 // A group may have been removed on either side, so a stalled fetch starts again.
@@ -84,6 +87,7 @@ bool TopicFetch::open_channels(Now now) {
         if (group == nullptr) {
             request_.channels.push_back({id, {}});
         } else if (group->state == ServedGroup::State::open) {
+            targets_.emplace(id, Target{group->meta.key, group->authors});
             const EntityId reader = parts_.ingest.writers().add_daemon_writer(*group, *writer, now);
             parts_.topics.note_copied_type(*group, *writer, now);
             if (!group->types.is_awaited())
@@ -145,6 +149,7 @@ void TopicFetch::on_reply(const SyncReply& reply) {
     if (reply.offers.empty() || offers_.size() + reply.offers.size() > most_channels) {
         is_partial_ = is_partial_ || reply.is_partial || !reply.offers.empty();
         filled_gaps_ = is_partial_ ? 0 : reply.filled_gaps;
+        losses_ = reply.losses;
         return list_numbers(Phase::verifying);
     }
     for (const GroupOffer& offer : reply.offers)
@@ -169,6 +174,33 @@ void TopicFetch::end_filled_losses() {
             group->missed.forget(loss.writer);
             return true;
         });
+    }
+}
+
+// A copy must not reach a reader sooner than its original (rule H7).
+void TopicFetch::hold_copies() {
+    for (const auto& [id, target] : targets_) {
+        if (!offers_.contains(id) || !offers_.at(id).is_held) continue;
+        if (const ServedGroup* const group = parts_.context.groups.find(target.key))
+            parts_.ingest.recorder().copies().hold_new(*group, target.earlier_authors);
+    }
+}
+
+// A daemon that had a history of its own knows best what that lacks.
+void TopicFetch::inherit_losses(Now now) {
+    for (const GroupLoss& told : losses_) {
+        const auto target = targets_.find(told.writer);
+        if (target == targets_.end()) continue;
+        const std::set<Guid>& earlier = target->second.earlier_authors;
+        const ServedGroup* const group = parts_.context.groups.find(target->second.key);
+        const auto is_live = [&](const Guid& source) { return group->has_writer_of(source); };
+        if (group == nullptr || !std::ranges::all_of(earlier, is_live) ||
+            earlier.contains(told.gap.source) || std::ranges::includes(earlier, group->authors) ||
+            parts_.ingest.losses().concerns(group->meta.key, told.gap.source))
+            continue;
+        Loss loss{told.cause, told.samples, told.limit, told.gap.source, told.gap.last};
+        loss.lifetime = Duration{told.lifetime_ns};
+        parts_.ingest.losses().add_inherited(*group, std::move(loss), now);
     }
 }
 

@@ -3,7 +3,7 @@
 //   1. Open     the groups that the peer has offered, if the rules here keep them.
 //   2. List     the sequence numbers that the store knows.
 //   3. Request  the rest. A reply with further offers leads back to 1.
-//   4. Verify   which losses the copies have ended.
+//   4. Verify   which losses the copies have ended, and which they have brought.
 #pragma once
 
 #include "service/replication/parts.hpp"
@@ -44,6 +44,11 @@ class TopicFetch {
         requested,
         verifying
     };
+    // A group that takes the samples of an offer.
+    struct Target {
+        GroupKey key;
+        std::set<Guid> earlier_authors;
+    };
     // False: a group, its type or the announcement of an offered writer is still awaited.
     [[nodiscard]] bool open_channels(Now now);
     // Null: the group is declined.
@@ -53,6 +58,8 @@ class TopicFetch {
     void list_numbers(Phase next);
     void make_request();
     void end_filled_losses();
+    void hold_copies();
+    void inherit_losses(Now now);
     void watch_progress(MonoTime now);
 
     DomainParts parts_;
@@ -60,6 +67,8 @@ class TopicFetch {
     MonoTime due_;
     Phase phase_{Phase::opening};
     std::map<EntityId, GroupOffer> offers_;
+    std::map<EntityId, Target> targets_;
+    std::vector<GroupLoss> losses_;  // of the peer
     SyncRequest request_;
     std::set<std::uint64_t> listings_;  // the tickets that the store has not answered
     SourceNumbers stored_;

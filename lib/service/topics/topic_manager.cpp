@@ -144,7 +144,8 @@ void TopicManager::open_exact_rules(Now now) {
 }
 
 bool TopicManager::is_needed(const ServedGroup& group) const {
-    if (group.state != ServedGroup::State::open || group.ticket != 0 || !group.writers.empty())
+    if (group.state != ServedGroup::State::open || group.ticket != 0 || !group.writers.empty() ||
+        context_.peer_sync->is_fetching(group.meta.key.topic, MonoTime::max()))
         return true;
     return std::ranges::any_of(context_.config.topics, [&](const TopicRule& rule) {
         return is_exact(rule) && key_of(rule, context_.access) == group.meta.key;

@@ -16,10 +16,11 @@ class Client {
     Client(const World& world,
            Vendor vendor,
            const std::string& role,
-           const std::string& enclave = "")
+           const std::string& enclave = "",
+           const Words& environment = {})
         : process({test::program_path(fmt::format("client_{}", name(vendor))),
                    {std::to_string(world.domain()), enclave},
-                   {}}) {
+                   environment}) {
         REQUIRE(ask(role) == "ok");
     }
     void tell(const std::string& command) {

@@ -1,5 +1,6 @@
 // The questions of the client headers, in applications of both vendors beside real daemons.
 #include "interop/client/client.hpp"
+#include "interop/topologies/server.hpp"
 
 #include "support/keystore.hpp"
 
@@ -41,6 +42,30 @@ TEST_CASE("a reader has all that is stored when its wait for the history ends") 
     live.process.kill(SIGSTOP);
     CHECK(Client(world, vendor, "reader", enclave).history() == 2);
     live.process.kill(SIGKILL);
+}
+
+TEST_CASE("the clients of a discovery server get answers", "[server]") {
+    if (!topologies::has_server_program()) return;
+    topologies::Server server;
+    server.start();
+    World world(table_rule(), server.setting());
+    world.start_daemon();
+    const Words environment{"ROS_DISCOVERY_SERVER=" + server.address()};
+    Client first(world, Vendor::fastdds, "reader", "", environment);
+    CHECK(first.history() == 0);
+    topologies::await_output(world, {"status", "--json"}, R"("connected":true,"participants":1)");
+    Client writer(world, Vendor::fastdds, "writer durable", "", environment);
+    writer.await_matches(2);
+    first.process.kill(SIGKILL);
+    CHECK(writer.store(1) == "ok");
+    CHECK(writer.ask("matched") == "2");
+    writer.end();
+
+    Client late(world, Vendor::fastdds, "reader", "", environment);
+    CHECK(late.history() == 1);
+    world.kill_daemon();
+    world.start_daemon();
+    CHECK(late.history() == 1);
 }
 
 TEST_CASE("the wait for the history says when the daemon is too old") {

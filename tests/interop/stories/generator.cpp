@@ -53,6 +53,7 @@ class Generator {
         if (story_.has_two_daemons) restart_daemon();
         pause(500ms);
         start_reader(any_vendor());
+        if (new_primary_ && may_match_dead_daemon()) take_over(*new_primary_);
         return std::move(story_);
     }
 
@@ -314,6 +315,11 @@ class Generator {
         add(Action::await_writer, primary);
     }
 
+    // Then a Cyclone DDS standby sends a new reader its old values; see vendor_test.cpp.
+    [[nodiscard]] bool may_match_dead_daemon() const {
+        return std::ranges::count(story_.steps, Action::replace_host, &Step::action) > 0;
+    }
+
     // One program runs twice. The standby is silent or writes along, until the primary ends.
     void hot_standby() {
         topic().keys = between(1, 3);
@@ -335,8 +341,13 @@ class Generator {
         pause_ += 1s + time_to_fail_over(strong.vendor, has_crashed);
         update(standby, writes_along ? write_all : write_some(3));
         if (one_in(2)) run_viewer();
-        if (one_in(3)) take_over(launch(strong, write_all));
-        if (one_in(2)) end_writer(standby);
+        std::optional<std::size_t> successor;
+        if (one_in(3)) take_over(successor.emplace(launch(strong, write_all)));
+        if (one_in(2)) {
+            end_writer(standby);
+        } else if (strong.vendor == Vendor::cyclone) {
+            new_primary_ = successor;
+        }
     }
 
     // Each node has two keys. The nodes, the daemon and a monitor are replaced one after the other.
@@ -364,6 +375,7 @@ class Generator {
     Story story_;
     std::chrono::milliseconds pause_{0};  // before the next step
     std::optional<Vendor> only_vendor_;
+    std::optional<std::size_t> new_primary_;  // of Cyclone DDS, beside a live standby
     bool has_second_host_{false};
     std::size_t next_daemon_{0};
     Durability cyclone_durability_{};

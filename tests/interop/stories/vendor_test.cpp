@@ -7,6 +7,8 @@
 
 #include <catch2/catch.hpp>
 
+#include <csignal>
+
 namespace vendor_test {
 
 using namespace durability;
@@ -144,6 +146,35 @@ TEST_CASE("stories: a standby erases the unread value of a Fast DDS reader of de
     const auto asking = world.subscriber(
         interop::Vendor::fastdds, options({"--client", "--wait-history", "--timeout", "0.1"}));
     CHECK(asking->wait_line(depth == 1 ? "result 4" : "result 1", interop::patience));
+}
+
+TEST_CASE("stories: a Cyclone DDS standby sends a new reader what a crashed reader has missed") {
+    const interop::World world;
+    const auto options = [](interop::Words words) {
+        words.insert(words.end(), {"--type", "keyed", "--ownership", "exclusive"});
+        return words;
+    };
+    const auto start_reader = [&] {
+        return world.subscriber(interop::Vendor::cyclone,
+                                options({"--durability", "transient_local"}));
+    };
+    const auto first = start_reader();
+    const auto standby = world.publisher(interop::Vendor::cyclone,
+                                         options({"--durability",
+                                                  "transient",
+                                                  "--ownership-strength",
+                                                  "10",
+                                                  "--ops",
+                                                  "w1",
+                                                  "--wait-matched",
+                                                  "1"}));
+    REQUIRE(interop::not_acknowledged(*standby).empty());
+    first->kill(SIGKILL);
+    REQUIRE(first->wait(interop::patience));
+    const std::size_t seen = standby->line_count();
+    standby->write_line("write 1");
+    REQUIRE(standby->wait_line("WRITTEN", interop::patience, seen));
+    CHECK(start_reader()->wait_line("SAMPLE", interop::patience));
 }
 
 }  // namespace vendor_test

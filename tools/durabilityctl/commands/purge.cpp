@@ -143,8 +143,8 @@ std::string kept_pins_line(const Arguments& arguments, const PurgeOutcome& outco
                        outcome.kept_pins == 1 ? "s" : "");
 }
 
-// Empty unless durability-fleet passes the purge on.
-std::string fleet_line(const Arguments& arguments, const PurgeOutcome& outcome) {
+// Whether durability-fleet passes the purge on, and whether other daemons keep their copies.
+std::string other_hosts_lines(const Arguments& arguments, const PurgeOutcome& outcome) {
     if (outcome.samples == 0 || !arguments.state_dir.empty()) return "";
     const auto reply =
         ask_daemon<ServiceStatus>(arguments, control::Request{control::Command::topics});
@@ -153,8 +153,19 @@ std::string fleet_line(const Arguments& arguments, const PurgeOutcome& outcome) 
             return topic.topic == arguments.words.front() && topic.is_sent_to_fleet;
         });
     };
-    if (!reply || std::ranges::none_of(reply->data.domains, is_sent)) return "";
-    return "The purge also reaches the fleet's server, and from the site every robot.\n";
+    if (!reply) return "";
+    if (std::ranges::any_of(reply->data.domains, is_sent))
+        return "The purge also reaches the fleet's server, and from the site every robot.\n";
+    std::string lines;
+    for (const DomainStatus& domain : reply->data.domains) {
+        for (const OtherDaemonStatus& other : domain.other_daemons) {
+            if (std::ranges::count(other.declined_topics, arguments.words.front()) == 0)
+                lines += fmt::format(
+                    "The daemon on {} may have copies, which can return. Purge them there too.\n",
+                    printable(other.host));
+        }
+    }
+    return lines;
 }
 
 // Whether the person at the terminal wants it.
@@ -168,7 +179,7 @@ Result<bool> is_wanted(const Arguments& arguments) {
                            what_goes(arguments, *outcome),
                            what_stays(*outcome),
                            kept_pins_line(arguments, *outcome),
-                           fleet_line(arguments, *outcome)));
+                           other_hosts_lines(arguments, *outcome)));
     flush();
     std::string answer;
     std::getline(std::cin, answer);
@@ -198,7 +209,8 @@ Outcome run_purge(const Arguments& arguments) {
                                    what_stays(*outcome));
     if (outcome->samples == 0 && outcome->latched == 0 && outcome->versions == 0)
         text += ": " + why_nothing(arguments, *outcome);
-    print_text(text + "\n" + kept_pins_line(arguments, *outcome) + fleet_line(arguments, *outcome));
+    print_text(text + "\n" + kept_pins_line(arguments, *outcome) +
+               other_hosts_lines(arguments, *outcome));
     if (outcome->damaged_files > 0 && (arguments.writer || arguments.instance)) {
         print_text(
             "The purge also applies to what 'durabilityctl repair' finds in damaged files.\n");

@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 #include <thread>
 
@@ -39,6 +40,18 @@ std::string why_not_synced(const DomainStatus& domain, std::size_t wanted) {
                        others);
 }
 
+// A daemon with other rules has caught up without these topics.
+std::vector<std::string> warnings_of(const DomainStatus& domain) {
+    std::vector<std::string> warnings;
+    for (const OtherDaemonStatus& other : domain.other_daemons) {
+        for (const std::string& topic : other.declined_topics)
+            warnings.push_back(fmt::format("warning: the daemon on {} does not keep {}",
+                                           printable(other.host),
+                                           people_name(topic)));
+    }
+    return warnings;
+}
+
 Result<std::string> ask_sync_state(const Arguments& arguments,
                                    std::size_t wanted,
                                    bool& has_started) {
@@ -54,11 +67,15 @@ Result<std::string> ask_sync_state(const Arguments& arguments,
         daemon.socket_path, control::Request{control::Command::topics}, daemon.timeout);
     if (!reply) return tl::unexpected(reply.error());
     bool is_served = false;
+    std::vector<std::string> warnings;
     for (const DomainStatus& domain : reply->data.domains) {
         if (arguments.domain >= 0 && std::cmp_not_equal(domain.domain, arguments.domain)) continue;
         is_served = true;
         if (std::string reason = why_not_synced(domain, wanted); !reason.empty()) return reason;
+        std::ranges::move(warnings_of(domain), std::back_inserter(warnings));
     }
+    for (const std::string& warning : warnings)
+        print_error(warning);
     if (is_served) return std::string();
     return fail(Errc::not_found,
                 fmt::format("the daemon does not serve domain {}", arguments.domain));

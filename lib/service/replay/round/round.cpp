@@ -20,6 +20,8 @@ void Round::survey(std::span<const store::ListedSample> page, bool is_own) {
                           input_.gaps.has_lost_values() || input_.has_contested_disposes();
     for (const store::ListedSample& sample : page) {
         count_stored(sample, is_own);
+        if (is_own && input_.is_requested && is_value(sample))
+            contested_.survey(sample, input_, overwritten_);
         const Guid& source = sample.id.writer;
         if (!compares || is_postponed(source)) continue;
         if (writer(source).autodisposes_after.value != 0 && sample.lifecycle == Lifecycle::data)

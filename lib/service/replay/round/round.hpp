@@ -3,6 +3,7 @@
 // repeat_rule.hpp ask only this class. Pure.
 #pragma once
 
+#include "service/replay/round/contested_values.hpp"
 #include "service/replay/round/round_input.hpp"
 
 #include <cstdint>
@@ -44,6 +45,7 @@ class Round {
     // The writer's state by the input and the events since.
     [[nodiscard]] const WriterState& writer(const Guid& source) const;
     [[nodiscard]] const NewestValues& newest() const { return newest_; }
+    [[nodiscard]] const ContestedValues& contested() const { return contested_; }
     [[nodiscard]] bool is_postponed(const Guid& source) const {
         return postponed_.contains(source);
     }
@@ -87,6 +89,7 @@ class Round {
 
     // From the survey.
     NewestValues newest_;
+    ContestedValues contested_;
     std::map<Guid, HeldSamples> held_;             // of RoundInput::sparse_writers
     std::map<Guid, std::int64_t> stored_of_held_;  // by source; see WriterShare::held
     std::map<Guid, store::ReplacedInstances> overwritten_;

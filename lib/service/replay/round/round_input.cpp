@@ -57,7 +57,8 @@ bool RoundInput::has_contested_disposes() const {
 bool RoundInput::needs_survey() const {
     if ((repeats_at_once && !shares.empty()) || !reader.doubts.order.empty() ||
         !sparse_writers.empty() || !moved.empty() || gaps.has_lost_values() ||
-        gaps.unheard_after != 0 || has_contested_disposes())
+        gaps.unheard_after != 0 || has_contested_disposes() || !reader.contested.empty() ||
+        reader.contestable_through != 0)
         return true;
     return rule.drops_older() && (writers.size() > 1 || reader.has_other_input || rule.is_one_map);
 }

@@ -31,6 +31,9 @@ struct ReaderHistory {
     bool has_other_input{false};
     std::map<Guid, Receipt> receipts{};  // by source
     SourceNumbers held{};                // by its own request, the reader needs none of these
+    // See ContestedValues: those of the last round, and up to which arrival to look for new ones.
+    ArrivalSet contested{};
+    Arrival contestable_through{0};
 
     // Whether the reader was absent for the sample. A doubt does not count.
     [[nodiscard]] bool misses(const store::ListedSample& sample) const;
@@ -82,7 +85,7 @@ struct WriterShare {
     // Later numbers reach the reader after all that the daemon has sent in earlier rounds.
     SequenceNumber fence{max_sequence_number};
     SequenceRange held{};         // by the writer's HEARTBEAT, whether or not the reader gets them
-    bool outranks_daemon{false};  // by EXCLUSIVE ownership, at a reader that has `history`
+    bool outranks_daemon{false};  // by EXCLUSIVE ownership, at a reader that has its samples
     bool is_sent{false};          // the writer has had the time to send `history`
     // The reader finds the right instance for the writer's disposes and unregisters.
     bool operations_understood{true};
