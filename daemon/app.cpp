@@ -25,7 +25,9 @@
 #include "net/asio.hpp"
 #include "runtime/runtime.hpp"
 
+#include <boost/asio/dispatch.hpp>
 #include <boost/asio/signal_set.hpp>
+#include <boost/asio/thread_pool.hpp>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -109,7 +111,12 @@ class App final : public ProcessControl {
           loaded_(loaded),
           pending_restart_(loaded.config),
           log_output_(log_output),
-          sink_(sink) {}
+          sink_(sink) {
+        boost::asio::post(worker_, [] {
+            block_signals();
+            ::pthread_setname_np(::pthread_self(), "durab-status");
+        });
+    }
     App(const App&) = delete;
     App& operator=(const App&) = delete;
     ~App() override;
@@ -128,6 +135,9 @@ class App final : public ProcessControl {
     void with_status(std::function<void(ServiceStatus)> done) override;
     void with_metrics(control::MetricsFormat format,
                       std::function<void(std::string)> done) override;
+    void run_beside_loop(std::function<void()> work) override {
+        boost::asio::post(worker_, std::move(work));
+    }
     void write_metrics();
     void stop(std::string_view reason, bool goodbye) override;
     void write(EventKind kind, std::vector<std::pair<std::string_view, std::string>> fields) const;
@@ -140,6 +150,7 @@ class App final : public ProcessControl {
     Notifier notifier_;
     // Destroyed from the last to the first: the loop outlives what waits on it.
     std::unique_ptr<runtime::Runtime> runtime_;
+    boost::asio::thread_pool worker_{1};  // starts before the loop gets its real-time settings
     std::unique_ptr<boost::asio::signal_set> signals_;
     std::unique_ptr<EventFollowers> followers_;
     std::unique_ptr<TransferServer> transfers_;
@@ -309,7 +320,12 @@ ReloadVerdict App::carry_out(ReloadPlan plan) {
 void App::on_request(const control::Request& request, const ControlServer::Answer& answer) {
     if (stopping_)
         return answer(control::encode_reply(Error{Errc::unavailable, 0, "the daemon is stopping"}));
-    control::row_of(request.command).serve(*handlers_, request, answer);
+    // A status is encoded on another thread.
+    const auto send = [&loop = runtime_->context(), answer](std::string line) {
+        boost::asio::dispatch(
+            loop, [answer, reply = std::move(line)]() mutable { answer(std::move(reply)); });
+    };
+    control::row_of(request.command).serve(*handlers_, request, send);
 }
 
 void App::stop(std::string_view reason, bool goodbye) {

@@ -31,7 +31,9 @@ class CommandHandlers final : public control::Handlers {
     void status(const Request& /*request*/, Respond<ServiceStatus> respond) override {
         process_.with_status([&process = process_, respond](ServiceStatus snapshot) {
             snapshot.restart_pending = process.pending_options();
-            respond(std::move(snapshot));
+            // The JSON of thousands of topics would keep the loop from the protocol for too long.
+            process.run_beside_loop(
+                [respond, status = std::move(snapshot)]() mutable { respond(std::move(status)); });
         });
     }
     void metrics(const Request& request, Respond<control::MetricsPage> respond) override {

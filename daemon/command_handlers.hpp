@@ -22,6 +22,7 @@ class ProcessControl {
     virtual void with_status(std::function<void(ServiceStatus)> done) = 0;
     virtual void with_metrics(control::MetricsFormat format,
                               std::function<void(std::string)> done) = 0;
+    virtual void run_beside_loop(std::function<void()> work) = 0;
     // The changed options that need a restart.
     virtual std::vector<std::string> pending_options() = 0;
     virtual ReloadVerdict reload() = 0;

@@ -1,5 +1,7 @@
 #include "base/regular_file.hpp"
 
+#include "base/text.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -69,6 +71,13 @@ Result<std::string> read_regular(const std::string& path, std::size_t most) {
         text.append(buffer, static_cast<std::size_t>(got));
     }
     return text;
+}
+
+Result<std::string> read_whole_file(const std::string& path, std::size_t most) {
+    auto text = read_regular(path, most + 1);
+    if (!text || text->size() <= most) return text;
+    return fail(Errc::resource_limit,
+                fmt::format("read {}: the file is larger than {}", path, rounded_size(most)));
 }
 
 }  // namespace durability

@@ -20,5 +20,7 @@ namespace durability {
 
 // No more than the first `most` octets of the file.
 [[nodiscard]] Result<std::string> read_regular(const std::string& path, std::size_t most);
+// All of the file. Further error: resource_limit, if it has more than `most` octets.
+[[nodiscard]] Result<std::string> read_whole_file(const std::string& path, std::size_t most);
 
 }  // namespace durability

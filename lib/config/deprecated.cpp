@@ -89,6 +89,23 @@ std::uint64_t buffers_for(const Limits& limits) {
     return std::clamp(needed, range.min, range.max);
 }
 
+// A configuration that bounds the memory for fragments keeps that bound.
+std::uint64_t sample_size_for(const Limits& limits) {
+    constexpr std::uint64_t least = 64ULL << 20U;  // the default up to 0.9
+    const Limits defaults;
+    const bool has_own_bound =
+        limits.buffers == defaults.buffers && limits.assembly_bytes != defaults.assembly_bytes;
+    return std::clamp(
+        has_own_bound ? limits.assembly_bytes : limits.buffers / 2, least, defaults.sample_size);
+}
+
+// Unless it is changed, the deprecated limit admits the largest sample in fragments of 256 bytes.
+std::uint32_t fragments_for(const Limits& limits) {
+    const bool is_default = limits.fragments_per_sample == Limits{}.fragments_per_sample;
+    return static_cast<std::uint32_t>(
+        std::max(limits.fragments_per_sample, is_default ? limits.sample_size / 256 + 1 : 0));
+}
+
 void translate_rule(TopicRule& rule, const Contract& defaults) {
     if (rule.ros_type && rule.type == "*") rule.type = dds_type_of_ros(*rule.ros_type);
     if (!rule.ros_topic || rule.topic != "*") return;
@@ -140,6 +157,10 @@ void translate_deprecated(Loaded& loaded) {
            &Limits::lost_processes,
            config.limits.frontiers,
            {"limits.frontiers"});
+    derive("limits.sample_size",
+           &Limits::sample_size,
+           sample_size_for(config.limits),
+           {"limits.buffers", "limits.assembly_bytes"});
     derive("limits.buffers",
            &Limits::buffers,
            buffers_for(config.limits),
@@ -166,7 +187,7 @@ LegacySettings legacy_settings(const Config& config) {
 LegacyLimits legacy_limits(const Limits& limits) {
     return {limits.partition_length,
             limits.string_length,
-            static_cast<std::uint32_t>(limits.fragments_per_sample),
+            fragments_for(limits),
             limits.assemblies,
             limits.reorder_samples_per_writer,
             static_cast<std::uint32_t>(limits.repair_retries)};

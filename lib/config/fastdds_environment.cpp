@@ -10,7 +10,7 @@ namespace durability::config {
 
 Status apply_fastdds_environment(const std::string& path, RosEnvironment& environment) {
     constexpr std::size_t largest_file = 1U << 20U;
-    auto text = read_regular(path, largest_file);
+    auto text = read_whole_file(path, largest_file);
     if (!text) return tl::unexpected(text.error());
     // JSON is a subset of YAML.
     std::vector<Problem> problems;

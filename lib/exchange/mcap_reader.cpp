@@ -2,6 +2,7 @@
 
 #include "base/text.hpp"
 #include "exchange/crc32.hpp"
+#include "model/sample_decoder.hpp"
 
 #include <fmt/format.h>
 
@@ -67,6 +68,8 @@ Result<std::optional<Record>> McapReader::next_record() {
 }
 
 Result<ByteView> McapReader::content() {
+    if (record_.opcode == Opcode::message && unread_ > limits_.sample_size)
+        return sample_too_large(unread_, limits_.sample_size);
     if (unread_ > limits_.record_size) {
         return bad_record(fmt::format("a record of {} exceeds the limit of {}",
                                       rounded_size(unread_),

@@ -22,6 +22,8 @@ struct ReadLimits {
     std::uint64_t catalog_size{32U << 20U};
     // Of all chunks together, decompressed. One chunk has at most 4 GiB.
     std::uint64_t total_size{std::numeric_limits<std::uint64_t>::max()};
+    // Of a message that is read into memory: limits.sample_size.
+    std::uint64_t sample_size{std::numeric_limits<std::uint64_t>::max()};
 };
 
 // Where the content of a record lies.

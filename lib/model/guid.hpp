@@ -15,7 +15,25 @@ namespace durability {
 
 struct GuidPrefix {
     std::array<std::uint8_t, 12> octets{};
-    friend auto operator<=>(const GuidPrefix&, const GuidPrefix&) = default;
+
+    // The order of the octets. Most tables have GUIDs as keys, so a call of memcmp is too slow.
+    friend constexpr std::strong_ordering operator<=>(const GuidPrefix& one,
+                                                      const GuidPrefix& other) {
+        if (one.word(0) != other.word(0)) return one.word(0) <=> other.word(0);
+        if (one.word(1) != other.word(1)) return one.word(1) <=> other.word(1);
+        return one.word(2) <=> other.word(2);
+    }
+    friend constexpr bool operator==(const GuidPrefix& one, const GuidPrefix& other) {
+        return one.word(0) == other.word(0) && one.word(1) == other.word(1) &&
+               one.word(2) == other.word(2);
+    }
+
+  private:
+    [[nodiscard]] constexpr std::uint32_t word(std::size_t index) const {
+        const std::uint8_t* const at = octets.data() + 4 * index;
+        return std::uint32_t{at[0]} << 24U | std::uint32_t{at[1]} << 16U |
+               std::uint32_t{at[2]} << 8U | at[3];
+    }
 };
 inline constexpr GuidPrefix unknown_prefix{};
 

@@ -10,7 +10,8 @@ Result<const ContentSample*> SampleDecoder::next() {
     if (is_partial_) return continue_partial();
     if (rest_.empty()) return nullptr;
     if (take_sample(rest_, description_, sample_)) {
-        if (sample_.payload.size() > largest_payload_) return too_large(sample_.payload.size());
+        if (sample_.payload.size() > largest_payload_)
+            return sample_too_large(sample_.payload.size(), largest_payload_);
         return &sample_;
     }
     partial_.clear();
@@ -28,7 +29,8 @@ Result<const ContentSample*> SampleDecoder::continue_partial() {
     if (!header && partial_.size() < largest_sample_header) return nullptr;
     if (!header || header->sample.writer >= description_.writers.size())
         return fail(Errc::invalid_argument, "a sample is malformed, or names no writer");
-    if (header->payload_size > largest_payload_) return too_large(header->payload_size);
+    if (header->payload_size > largest_payload_)
+        return sample_too_large(header->payload_size, largest_payload_);
     const std::size_t size = header->size + header->payload_size;
     // The size may be wrong, so memory is reserved only once a part of the payload has arrived.
     constexpr std::size_t most_reserved_per_byte = 64;
@@ -45,12 +47,12 @@ Result<const ContentSample*> SampleDecoder::continue_partial() {
     return &sample_;
 }
 
-tl::unexpected<Error> SampleDecoder::too_large(std::uint64_t size) const {
+tl::unexpected<Error> sample_too_large(std::uint64_t size, std::uint64_t limit) {
     return fail(Errc::resource_limit,
                 fmt::format("a sample of {} bytes is larger than limits.sample_size ({}); raise "
                             "that limit",
                             size,
-                            largest_payload_));
+                            limit));
 }
 
 void SampleDecoder::move_to_partial(std::size_t count) {

@@ -6,6 +6,9 @@
 
 namespace durability {
 
+// The error for a payload above limits.sample_size.
+[[nodiscard]] tl::unexpected<Error> sample_too_large(std::uint64_t size, std::uint64_t limit);
+
 class SampleDecoder {
   public:
     // `description` must outlive the decoder.
@@ -22,7 +25,6 @@ class SampleDecoder {
 
   private:
     [[nodiscard]] Result<const ContentSample*> continue_partial();
-    [[nodiscard]] tl::unexpected<Error> too_large(std::uint64_t size) const;
     void move_to_partial(std::size_t count);
 
     const TopicDescription& description_;

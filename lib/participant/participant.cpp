@@ -466,8 +466,7 @@ MonoTime Participant::next_deadline() const {
         const auto replay = replays_.find(id);
         if (replay != replays_.end()) due = std::min(due, replay->second.writer->next_deadline());
     }
-    for (const auto& [writer, probe] : probes_)
-        due = std::min(due, probe.again);
+    if (!probes_.empty()) due = std::min(due, probes_due_);
     if (security_) due = std::min(due, security_->next_deadline());
     if (own_writer_) due = std::min(due, own_writer_->next_deadline());
     return due;

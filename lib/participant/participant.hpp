@@ -263,6 +263,8 @@ class Participant {
     // What the writer sent behind `after`, or behind what is committed where that is less, is
     // received once more. Of a best-effort writer nothing is.
     void receive_again(const Guid& writer, std::optional<SequenceNumber> after, MonoTime now);
+    // See rtps::StatefulReader::limit_samples().
+    void limit_samples(const Guid& writer, std::uint64_t size);
     [[nodiscard]] std::optional<rtps::WriterStatus> writer_status(const Guid& writer) const;
     [[nodiscard]] const EarlyData& early_data() const { return early_data_; }
     [[nodiscard]] WriterLiveliness& liveliness() { return liveliness_; }
@@ -454,6 +456,7 @@ class Participant {
     Deadlines<EntityId> deadlines_;        // of readers_ and replays_
     std::vector<EntityId> touched_;        // of readers_
     std::unordered_map<Guid, Probe> probes_;
+    MonoTime probes_due_{MonoTime::max()};  // none of them is repeated earlier
     std::vector<rtps::ReceivedSample> samples_;
     std::deque<ParticipantEvent> events_;
     ParticipantCounters counters_;

@@ -309,6 +309,11 @@ void Participant::receive_again(const Guid& writer,
     if (reader != nullptr && reader->reliable) reader->reliable->receive_again(writer, after, now);
 }
 
+void Participant::limit_samples(const Guid& writer, std::uint64_t size) {
+    IngestReader* reader = reader_of(writer);
+    if (reader != nullptr && reader->reliable) reader->reliable->limit_samples(writer, size);
+}
+
 void Participant::committed(const Guid& writer, SequenceNumber through, MonoTime now) {
     last_input_ = now;
     IngestReader* reader = reader_of(writer);
@@ -322,6 +327,7 @@ void Participant::committed(const Guid& writer, SequenceNumber through, MonoTime
 }
 
 void Participant::repeat_probes(MonoTime now) {
+    if (now < probes_due_) return;
     if (std::ranges::any_of(probes_,
                             [now](const auto& entry) { return entry.second.again <= now; }))
         end_probes_of_replaced();
@@ -334,6 +340,9 @@ void Participant::repeat_probes(MonoTime now) {
         IngestReader* reader = reader_of(writer);
         if (reader != nullptr && reader->reliable) ask(*reader, writer, now);
     }
+    probes_due_ = MonoTime::max();
+    for (const auto& [writer, probe] : probes_)
+        probes_due_ = std::min(probes_due_, probe.again);
 }
 
 // Some writers say nothing once everything is acknowledged; their process answers all the same.
@@ -379,6 +388,7 @@ void Participant::probe_writer(const Guid& writer, MonoTime now) {
                   first_probe_delay,
                   0,
                   probe.refused};
+    probes_due_ = std::min(probes_due_, probe.again);
     if (const discovery::RemoteParticipant* owner = spdp_.find(writer.prefix);
         owner != nullptr && replaced(*owner) && !may_have_exited(writer, probe)) {
         probes_.erase(writer);

@@ -1,6 +1,7 @@
 #include "rtps/fragment_buffer.hpp"
 
 #include "base/invariant.hpp"
+#include "base/large_buffer.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -111,7 +112,7 @@ FragmentBuffer::Assembly* FragmentBuffer::begin(const Key& key,
     fresh.fragment_size = fragment.fragment_size;
     fresh.total = fragment_total(fragment);
     fresh.present.resize(fresh.total);
-    fresh.bytes.reserve(fresh.sample_size);
+    fresh.bytes.reserve(fresh.sample_size + frame_headroom);
     bytes_ += fresh.sample_size;
     return &assemblies_.emplace(key, std::move(fresh)).first->second;
 }

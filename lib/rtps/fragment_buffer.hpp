@@ -112,7 +112,7 @@ class FragmentBuffer {
         std::uint32_t asked_through{0};
         bool is_confirmed{false};  // more than one message had something new of it
         std::vector<bool> present;
-        Buffer bytes;  // grows up to sample_size, its reserved capacity
+        Buffer bytes;  // grows up to sample_size, for which it has the capacity
         Buffer inline_qos;
         std::endian order{std::endian::little};
         Timestamp timestamp{};

@@ -95,6 +95,13 @@ void Outbox::heartbeat(const DestinationPtr& destination, const wire::Heartbeat&
     append(destination, [&] { return builder_.heartbeat(heartbeat); });
 }
 
+void Outbox::padded_heartbeat(const DestinationPtr& destination, const wire::Heartbeat& heartbeat) {
+    constexpr std::uint16_t padding = max_local_datagram - datagram_overhead - 36;
+    last_count_ = std::max(last_count_, heartbeat.count);
+    append(
+        destination, [&] { return builder_.pad(padding) && builder_.heartbeat(heartbeat); }, true);
+}
+
 // Each id gets a datagram of its own, because a peer may drop what follows a submessage of a reader
 // that it does not know.
 template <class Submessage, class Append>

@@ -69,6 +69,8 @@ class Outbox {
     // Each appends one submessage for `destination`, in this order on the wire. A datagram is
     // closed when the destination changes or it would grow beyond its bound.
     void heartbeat(const DestinationPtr& destination, const wire::Heartbeat& heartbeat);
+    // Pads the HEARTBEAT to a datagram of max_local_datagram; see DatagramProbe.
+    void padded_heartbeat(const DestinationPtr& destination, const wire::Heartbeat& heartbeat);
     void acknack(const DestinationPtr& destination, const wire::AckNack& acknack);
     void nack_frag(const DestinationPtr& destination, const wire::NackFrag& nack_frag);
     void gap(const DestinationPtr& destination, const wire::Gap& gap);

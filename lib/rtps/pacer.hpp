@@ -13,10 +13,10 @@ namespace durability::rtps {
 class Pacer {
   public:
     // A reader on this host has no link to congest, so it starts at the fastest rate. Other readers
-    // always get the base rate.
+    // start at the base rate, and can reach that of a gigabit link.
     explicit Pacer(bool is_on_this_host)
-        : fastest_(is_on_this_host ? replay_pace::local_interval : replay_pace::pace_interval),
-          interval_(fastest_) {}
+        : fastest_(is_on_this_host ? replay_pace::local_interval : replay_pace::gigabit_interval),
+          interval_(is_on_this_host ? fastest_ : replay_pace::pace_interval) {}
 
     [[nodiscard]] bool allows(MonoTime now) const { return now >= std::max(next_, paused_until_); }
     // When a burst of replay_pace::paced_octets is allowed.

@@ -20,8 +20,12 @@ std::size_t ReplayChannel::window() const {
     return is_tcp ? replay_pace::tcp_window : replay_pace::window;
 }
 
+std::size_t ReplayChannel::fragment_size(const ReplaySample& sample) const {
+    return sample.has_large_fragments ? replay_pace::large_fragment : limits_.fragment_size;
+}
+
 std::uint32_t ReplayChannel::fragment_count(const ReplaySample& sample) const {
-    const std::size_t size = limits_.fragment_size;
+    const std::size_t size = fragment_size(sample);
     const std::size_t whole =
         data_datagram_overhead + sample.inline_qos.size() + sample.payload.size();
     if (sample.payload.size() <= size || whole <= limits_.packet) return 0;
@@ -37,7 +41,7 @@ std::uint32_t ReplayChannel::fragments_per_submessage(const ReplaySample& sample
     const std::size_t datagram =
         is_bulk(sample) ? Outbox::max_local_datagram : replay_pace::max_datagram;
     const std::size_t around = data_frag_datagram_overhead + sample.inline_qos.size();
-    return static_cast<std::uint32_t>((datagram - around) / limits_.fragment_size);
+    return static_cast<std::uint32_t>((datagram - around) / fragment_size(sample));
 }
 
 void ReplayChannel::data(SequenceNumber number, const ReplaySample& sample, Outbox& out) const {
@@ -56,7 +60,7 @@ std::uint32_t ReplayChannel::fragments(SequenceNumber number,
                                        std::uint32_t first,
                                        std::uint32_t most,
                                        Outbox& out) const {
-    const std::size_t size = limits_.fragment_size;
+    const std::size_t size = fragment_size(sample);
     const std::size_t offset = std::size_t{first - 1} * size;
     std::uint32_t count = std::min(most, fragments_per_submessage(sample));
     // No DATA_FRAG holds a whole sample: see Outbox::data_frag().
@@ -67,7 +71,7 @@ std::uint32_t ReplayChannel::fragments(SequenceNumber number,
     fields.number = number;
     fields.first = FragmentNumber{first};
     fields.count = static_cast<std::uint16_t>(count);
-    fields.fragment_size = limits_.fragment_size;
+    fields.fragment_size = static_cast<std::uint16_t>(size);
     fields.sample_size = static_cast<std::uint32_t>(sample.payload.size());
     // Every vendor takes the inline QoS from the first fragment (fact sheet 6.4).
     if (first == 1) fields.inline_qos = sample.inline_qos;
@@ -87,14 +91,23 @@ void ReplayChannel::gap(SequenceRange range, Outbox& out) const {
     out.gap(destination_, gap);
 }
 
-void ReplayChannel::heartbeat(
-    SequenceNumber last, std::int32_t count, bool final, bool liveliness, Outbox& out) const {
+wire::Heartbeat ReplayChannel::heartbeat_of(SequenceNumber last, std::int32_t count) const {
     wire::Heartbeat heartbeat;
     heartbeat.reader = reader_;
     heartbeat.writer = writer_;
     heartbeat.first = SequenceNumber{1};
     heartbeat.last = last;
     heartbeat.count = count;
+    return heartbeat;
+}
+
+void ReplayChannel::padded_heartbeat(SequenceNumber last, std::int32_t count, Outbox& out) const {
+    out.padded_heartbeat(destination_, heartbeat_of(last, count));
+}
+
+void ReplayChannel::heartbeat(
+    SequenceNumber last, std::int32_t count, bool final, bool liveliness, Outbox& out) const {
+    wire::Heartbeat heartbeat = heartbeat_of(last, count);
     heartbeat.final = final;
     heartbeat.liveliness = liveliness;
     out.heartbeat(destination_, heartbeat);

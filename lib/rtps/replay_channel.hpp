@@ -27,6 +27,7 @@ struct ReplaySample {
     std::optional<SampleId> coherent_set;
     ByteView payload;
     std::shared_ptr<const void> bytes;
+    bool has_large_fragments{false};  // set by ReplayReader before the first one is sent
 };
 
 class ReplayChannel {
@@ -39,13 +40,17 @@ class ReplayChannel {
           destination_(std::move(destination)) {}
 
     [[nodiscard]] bool is_local() const { return destination_->is_on_this_host; }
-    [[nodiscard]] std::size_t fragment_size() const { return limits_.fragment_size; }
+    // Fast DDS walks all missing fragments for each answer, so small ones make a map slow.
+    [[nodiscard]] bool prefers_large_fragments() const {
+        return is_local() && limits_.may_truncate;
+    }
+    [[nodiscard]] std::size_t fragment_size(const ReplaySample& sample) const;
     // Octets that may be sent and not acknowledged.
     [[nodiscard]] std::size_t window() const;
     // 0: the sample goes out as one DATA.
     [[nodiscard]] std::uint32_t fragment_count(const ReplaySample& sample) const;
     [[nodiscard]] std::uint32_t fragments_per_submessage(const ReplaySample& sample) const;
-    // A large sample for this host: it goes out in large datagrams, with HEARTBEATs in between.
+    // A large sample for this host: it goes out in large datagrams.
     [[nodiscard]] bool is_bulk(const ReplaySample& sample) const;
 
     void data(SequenceNumber number, const ReplaySample& sample, Outbox& out) const;
@@ -59,8 +64,12 @@ class ReplayChannel {
     // Announces the numbers from 1 to `last`.
     void heartbeat(
         SequenceNumber last, std::int32_t count, bool final, bool liveliness, Outbox& out) const;
+    // The same, for a DatagramProbe.
+    void padded_heartbeat(SequenceNumber last, std::int32_t count, Outbox& out) const;
 
   private:
+    [[nodiscard]] wire::Heartbeat heartbeat_of(SequenceNumber last, std::int32_t count) const;
+
     EntityId writer_;
     EntityId reader_;
     DatagramLimits limits_;

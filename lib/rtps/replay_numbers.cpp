@@ -67,6 +67,7 @@ void ReplayNumbers::append_fresh(ArrivalRange range) {
 
 ReplayNumbers::Assignment ReplayNumbers::assign(std::span<const ArrivalRange> history,
                                                 SequenceNumber above) {
+    above = std::max(above, retired_through_);
     Assignment result;
     result.first_fresh = next(last_);
 

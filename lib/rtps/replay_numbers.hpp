@@ -41,7 +41,14 @@ class ReplayNumbers {
     // order of numbers.
     ReplayNumbers(std::vector<Run> runs, SequenceNumber last_used)
         : runs_(std::move(runs)), last_(last_used) {}
-    [[nodiscard]] const std::vector<Run>& runs() const { return runs_; }
+    // What a later run of the daemon may use again.
+    [[nodiscard]] const std::vector<Run>& runs() const {
+        static const std::vector<Run> none;
+        return retired_through_.value == 0 ? runs_ : none;
+    }
+    // The numbers so far are not assigned again. A reader may hold a part of their samples, and
+    // would corrupt it with fragments of another size.
+    void retire() { retired_through_ = last_; }
 
     struct Assignment {
         std::vector<SequenceRange> owned;  // ascending; what the reader is to be sent
@@ -69,6 +76,7 @@ class ReplayNumbers {
 
     std::vector<Run> runs_;  // ascending numbers
     SequenceNumber last_{0};
+    SequenceNumber retired_through_{0};
 };
 
 }  // namespace durability::rtps

@@ -20,7 +20,10 @@ inline constexpr std::size_t max_datagram = 14U * 1024U;
 inline constexpr std::size_t paced_octets = 48U * 1024U;
 inline constexpr Duration pace_interval = std::chrono::milliseconds{1};
 inline constexpr Duration local_interval = std::chrono::microseconds{90};
-// A reader on this host gets a HEARTBEAT after so many octets of one sample.
+inline constexpr Duration gigabit_interval = std::chrono::microseconds{425};
+// For a reader that has passed the DatagramProbe. One fits a datagram, with all headers.
+inline constexpr std::size_t large_fragment = 62'400;
+// A reader gets a HEARTBEAT after so many octets of one sample.
 inline constexpr std::size_t poll_octets = 1024U * 1024U;
 
 inline constexpr Duration repair_interval = std::chrono::milliseconds{20};  // of the same number

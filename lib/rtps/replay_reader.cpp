@@ -165,7 +165,12 @@ void ReplayReader::on_acknack(const wire::AckNack& acknack,
     if (!begun_) return;
     if (acknack.state.base > next(share_.high())) return;  // claims what it was never offered
     const wire::SequenceNumberSet& wanted = acknack.state;
-    if (wanted.base > acked_ && !loses_packets()) pacer_.speed_up();
+    if (probe_.is_running()) {
+        probe_.on_answer(wanted.contains(next_send_));
+        if (probe_.is_running()) heartbeat_due_ = now;
+        heartbeat_delay_ = {};
+    }
+    if (wanted.base > acked_ && !loses_packets() && channel_.is_local()) pacer_.speed_up();
     acknowledge(wanted.base);
     polls_.confirm({wanted.base});
     SequenceNumber in_flight = next_send_;
@@ -244,6 +249,7 @@ void ReplayReader::repair_one(SequenceNumber number,
     loaded->fragments_sent = 0;
     loaded->fragments_acked = 0;
     loaded->is_held = false;
+    loaded->requested.clear();
     may_be_under_way_ = true;
     charge(*loaded, 0);
 }
@@ -268,13 +274,13 @@ void ReplayReader::on_nack_frag(const wire::NackFrag& nack,
         loaded->repaired = MonoTime::min();
         heartbeat_delay_ = {};
     }
-    charge(
-        *loaded,
-        std::size_t{loaded->fragments_sent - loaded->fragments_acked} * channel_.fragment_size());
+    charge(*loaded,
+           std::size_t{loaded->fragments_sent - loaded->fragments_acked} *
+               channel_.fragment_size(loaded->sample));
     const StreamPosition arrived = polls_.answered(now);
     polls_.confirm({nack.number, confirmed + 1});
     std::uint32_t in_flight = loaded->fragments_sent + 1;
-    const bool was_polled_inside = announces_all(context) || channel_.is_bulk(loaded->sample);
+    const bool was_polled_inside = announces_all(context) || is_polled_inside(*loaded);
     // A set that ends early says that the fragments behind it have arrived.
     const bool is_open_ended = nack.state.num_bits == wire::max_set_bits ||
                                confirmed + nack.state.num_bits >= loaded->fragments;
@@ -282,10 +288,30 @@ void ReplayReader::on_nack_frag(const wire::NackFrag& nack,
         const std::uint32_t unsent = arrived.number == nack.number ? arrived.fragment : 1;
         in_flight = std::min(in_flight, std::max(unsent, tail_of(nack.state)));
     }
-    if (confirmed + 1 >= in_flight) return pacer_.speed_up();
-    if (loaded->repaired == MonoTime::min() ||
-        now - loaded->repaired >= replay_pace::repair_interval / 2)
-        repair_fragments(*loaded, nack.state, in_flight, context, now, out);
+    if (confirmed + 1 >= in_flight) {
+        // A slower link shows as a queue before it loses anything.
+        const bool keeps_up = !loses_packets() && loaded->charged < replay_pace::poll_octets / 2;
+        if (channel_.is_local() || keeps_up) pacer_.speed_up();
+        return;
+    }
+    if (now < after(loaded->repaired, replay_pace::repair_interval / 2)) return;
+    if (loaded->sample.has_large_fragments) return queue_repair(*loaded, nack.state, in_flight);
+    repair_fragments(*loaded, nack.state, in_flight, context, now, out);
+}
+
+// One NACK_FRAG can request 16 MB of large fragments, and the reader's buffer holds three.
+void ReplayReader::queue_repair(Loaded& loaded,
+                                const wire::FragmentNumberSet& wanted,
+                                std::uint32_t in_flight) {
+    if (!loaded.requested.empty()) return;
+    wanted.for_each([&](FragmentNumber fragment) {
+        if (fragment.value < in_flight) loaded.requested.push_back(fragment.value);
+    });
+    std::ranges::reverse(loaded.requested);
+    may_be_under_way_ = true;
+    heartbeat_delay_ = {};
+    if (loaded.requested.size() * replay_pace::large_fragment > replay_pace::poll_octets)
+        pacer_.slow_down();
 }
 
 void ReplayReader::repair_fragments(Loaded& loaded,
@@ -317,7 +343,7 @@ void ReplayReader::repair_fragments(Loaded& loaded,
     }
     std::size_t octets = 0;
     for (auto [first, last] : runs) {
-        octets += std::size_t{last - first + 1} * channel_.fragment_size();
+        octets += std::size_t{last - first + 1} * channel_.fragment_size(loaded.sample);
         while (first <= last)
             first += send_fragments(loaded.number, loaded.sample, first, last, context, out);
     }
@@ -352,6 +378,12 @@ void ReplayReader::pump(const ReplayContext& context, MonoTime now, Outbox& out)
     if (under_way() != nullptr) pace_due_ = std::max(pace_due_, out.large_from());
 }
 
+// On a link that loses packets, repairs would only compete with the rest of the sample.
+bool ReplayReader::is_polled_inside(const Loaded& loaded) const {
+    return loaded.sample.payload.size() > replay_pace::poll_octets &&
+           (channel_.is_local() || !loses_packets());
+}
+
 void ReplayReader::poll_after_burst(const ReplayContext& context, MonoTime now, Outbox& out) {
     Loaded* const partial = under_way();
     const bool is_due = heartbeat_due_ <= now;
@@ -361,15 +393,21 @@ void ReplayReader::poll_after_burst(const ReplayContext& context, MonoTime now, 
         heartbeat_due_ = std::min(heartbeat_due_, after(now, replay_pace::first_heartbeat_delay));
     } else if (partial == nullptr || partial->is_held) {
         if (is_due || since_heartbeat_ > 0) send_heartbeat(context, now, out);
-    } else if (!channel_.is_bulk(partial->sample) ||
-               partial->fragments - partial->fragments_sent <= 2 * wire::max_set_bits) {
+    } else if (!is_polled_inside(*partial) || !partial->requested.empty() ||
+               (!partial->sample.has_large_fragments &&
+                partial->fragments - partial->fragments_sent <= 2 * wire::max_set_bits)) {
         // An answer could only ask for what is on its way. The question follows the sample.
         heartbeat_due_ = MonoTime::max();
     } else if (!std::exchange(partial->is_polled, true) && !is_in_requested_range()) {
         // Fast DDS reads nothing while it allocates the sample, which its first answer has ended.
         send_heartbeat(context, now, out);
-        pacer_.pause(after(now, replay_pace::first_heartbeat_delay));
+        const auto megabytes =
+            partial->sample.has_large_fragments ? std::ssize(partial->sample.payload) >> 20 : 0;
+        pacer_.pause(after(
+            now, replay_pace::first_heartbeat_delay + std::chrono::milliseconds{2} * megabytes));
     } else if (is_due || since_heartbeat_ >= replay_pace::poll_octets) {
+        // A congested link drops these, which must not delay the one behind the sample.
+        if (!is_due) heartbeat_delay_ = {};
         send_heartbeat(context, now, out);
     }
 }
@@ -400,7 +438,8 @@ bool ReplayReader::must_hold_last_part(const Loaded& loaded, const ReplayContext
         return false;
     const std::size_t bound =
         is_in_requested_range() ? replay_pace::requested_window : replay_pace::window;
-    const std::size_t after_sample = in_flight_ + std::size_t{left} * channel_.fragment_size();
+    const std::size_t after_sample =
+        in_flight_ + std::size_t{left} * channel_.fragment_size(loaded.sample);
     return after_sample >= bound;
 }
 
@@ -409,7 +448,9 @@ ReplayReader::Loaded* ReplayReader::under_way() {
     if (!may_be_under_way_) return nullptr;
     for (Loaded& loaded : loaded_) {
         if (loaded.number >= next_send_) break;
-        if (loaded.fragments_sent < loaded.fragments && loaded.sample.available) return &loaded;
+        if ((loaded.fragments_sent < loaded.fragments || !loaded.requested.empty()) &&
+            loaded.sample.available)
+            return &loaded;
     }
     may_be_under_way_ = false;
     return nullptr;
@@ -466,8 +507,14 @@ ReplayReader::Step ReplayReader::begin_next(const ReplayContext& context,
         if (!traits_.reliable) acknowledge(next_send_);
         return Step::sent;
     }
+    if (single_use_.contains(*owned) && probe_.start()) heartbeat_due_ = now;
     Loaded* loaded = find_loaded(*owned);
-    if (loaded == nullptr) return Step::blocked;  // being read
+    if (loaded == nullptr || probe_.is_running())
+        return Step::blocked;  // until the store or the reader answers
+    if (single_use_.contains(*owned) && probe_.has_passed() && channel_.is_bulk(loaded->sample)) {
+        loaded->sample.has_large_fragments = true;
+        loaded->fragments = channel_.fragment_count(loaded->sample);
+    }
     next_send_ = next(*owned);
     loaded_octets_ -= wire_size(loaded->sample);
     if (!loaded->sample.available) {
@@ -485,6 +532,7 @@ void ReplayReader::send_loaded(Loaded& loaded,
                                const ReplayContext& context,
                                MonoTime now,
                                Outbox& out) {
+    if (!loaded.requested.empty()) return send_requested(loaded, context, now, out);
     const std::uint32_t fragments = loaded.fragments;
     const std::size_t before = since_heartbeat_;
     if (fragments == 0) {
@@ -494,14 +542,25 @@ void ReplayReader::send_loaded(Loaded& loaded,
         loaded.fragments_sent += send_fragments(
             loaded.number, loaded.sample, loaded.fragments_sent + 1, fragments, context, out);
         may_be_under_way_ = may_be_under_way_ || loaded.fragments_sent < fragments;
-        charge(
-            loaded,
-            std::size_t{loaded.fragments_sent - loaded.fragments_acked} * channel_.fragment_size());
+        charge(loaded,
+               std::size_t{loaded.fragments_sent - loaded.fragments_acked} *
+                   channel_.fragment_size(loaded.sample));
     }
     pacer_.spend(since_heartbeat_ - before, now);
     if (loaded.repaired == MonoTime::min()) ++progress_;
     // A best-effort reader acknowledges nothing: what was sent is done.
     if (!traits_.reliable && loaded.fragments_sent == fragments) acknowledge(next(loaded.number));
+}
+
+void ReplayReader::send_requested(Loaded& loaded,
+                                  const ReplayContext& context,
+                                  MonoTime now,
+                                  Outbox& out) {
+    const std::uint32_t fragment = loaded.requested.back();
+    loaded.requested.pop_back();
+    loaded.repaired = now;
+    send_fragments(loaded.number, loaded.sample, fragment, fragment, context, out);
+    pacer_.spend(replay_pace::large_fragment, now);
 }
 
 void ReplayReader::send_data(SequenceNumber number,
@@ -532,7 +591,7 @@ std::uint32_t ReplayReader::send_fragments(SequenceNumber number,
     if (first == 1 && number == share_.next_owned(acked_)) skip_shared_position(context, out);
     const std::uint32_t count =
         channel_.fragments(number, sample, first, loses_packets() ? 1 : last - first + 1, out);
-    since_heartbeat_ += count * channel_.fragment_size();
+    since_heartbeat_ += count * channel_.fragment_size(sample);
     return count;
 }
 
@@ -567,6 +626,7 @@ void ReplayReader::send_heartbeat(const ReplayContext& context, MonoTime now, Ou
         heartbeat_due_ = MonoTime::max();
         return;
     }
+    if (probe_.is_running()) channel_.padded_heartbeat(next_send_, context.heartbeat_count++, out);
     const Loaded* const partial = under_way();
     polls_.add(partial != nullptr ? StreamPosition{partial->number, partial->fragments_sent + 1}
                                   : StreamPosition{next_send_},

@@ -17,6 +17,7 @@
 #include "base/time.hpp"
 #include "model/sample.hpp"
 #include "rtps/answer_pace.hpp"
+#include "rtps/datagram_probe.hpp"
 #include "rtps/outbox.hpp"
 #include "rtps/pacer.hpp"
 #include "rtps/poll_history.hpp"
@@ -118,6 +119,11 @@ class ReplayReader {
     void extend(SequenceNumber high, MonoTime now);
     // Keeps this reader's samples from a volatile reader of its process; null if there is none.
     void bypass(const ReplayReader* sibling);
+    [[nodiscard]] bool may_take_large_fragments() const {
+        return channel_.prefers_large_fragments() && traits_.reliable && !traits_.only_nacks;
+    }
+    // The numbers must be fresh, and retired; see ReplayNumbers::retire().
+    void allow_large_fragments(SequenceRange numbers) { single_use_ = numbers; }
 
     void on_acknack(const wire::AckNack& acknack,
                     const ReplayContext& context,
@@ -154,6 +160,8 @@ class ReplayReader {
         MonoTime repaired{MonoTime::min()};
         bool is_polled{false};  // a HEARTBEAT went out between its fragments
         bool is_held{false};    // its last DATA_FRAG waits for a NACK_FRAG
+        // Large fragments that wait for the pacer to be sent again, in descending order.
+        std::vector<std::uint32_t> requested{};
     };
     enum class Step : std::uint8_t {
         sent,
@@ -187,8 +195,10 @@ class ReplayReader {
     [[nodiscard]] bool polls_inside_samples(const ReplayContext& context);
     [[nodiscard]] bool must_hold_last_part(const Loaded& loaded,
                                            const ReplayContext& context) const;
+    [[nodiscard]] bool is_polled_inside(const Loaded& loaded) const;
     void poll_after_burst(const ReplayContext& context, MonoTime now, Outbox& out);
     void send_loaded(Loaded& loaded, const ReplayContext& context, MonoTime now, Outbox& out);
+    void send_requested(Loaded& loaded, const ReplayContext& context, MonoTime now, Outbox& out);
     void send_data(SequenceNumber number,
                    const ReplaySample& sample,
                    const ReplayContext& context,
@@ -216,6 +226,9 @@ class ReplayReader {
                 MonoTime now,
                 Outbox& out);
     void repair_one(SequenceNumber number, const ReplayContext& context, MonoTime now, Outbox& out);
+    void queue_repair(Loaded& loaded,
+                      const wire::FragmentNumberSet& wanted,
+                      std::uint32_t in_flight);
     void repair_fragments(Loaded& loaded,
                           const wire::FragmentNumberSet& wanted,
                           std::uint32_t in_flight,
@@ -246,6 +259,8 @@ class ReplayReader {
     std::size_t since_heartbeat_{0};
     SequenceNumber requested_below_{0};  // see is_in_requested_range()
     std::uint64_t progress_{0};
+    SequenceRange single_use_{};
+    DatagramProbe probe_;
     Pacer pacer_;
     PollHistory polls_;
     MonoTime pace_due_{MonoTime::max()};

@@ -151,13 +151,19 @@ void ReplayWriter::prepare(const Place& place,
     const auto [process, target] = place;
     if (target == nullptr || (target->begun() && !target->has_its_share())) return;
     Process::Prepared& prepared = process->prepared[share.reader];
-    SequenceNumber above = target->share().high();
+    const bool is_single_use =
+        share.largest_payload > replay_pace::poll_octets && target->may_take_large_fragments();
+    const SequenceNumber first_fresh = next(process->numbers.last());
+    SequenceNumber above = is_single_use ? previous(first_fresh) : target->share().high();
     prepared.owned = process->numbers.assign(order.sorted(share.owed), above).owned;
     if (!prepared.owned.empty()) above = prepared.owned.back().last;
     prepared.open = process->numbers.assign(order.sorted(share.open), above).owned;
     prepared.end.reset();
     if (share.ends_sets && !(prepared.owned.empty() && prepared.open.empty()))
         prepared.end = process->numbers.skip();
+    if (!is_single_use) return;
+    process->numbers.retire();
+    target->allow_large_fragments({first_fresh, process->numbers.last()});
 }
 
 void ReplayWriter::begin(const Guid& reader, MonoTime now, bool singly) {

@@ -46,6 +46,7 @@ struct ReplayShare {
     std::vector<ArrivalRange> open{};
     // Behind everything follows an empty DATA, which ends a coherent set (8.7.6).
     bool ends_sets{false};
+    std::size_t largest_payload{0};
 };
 
 // Stands for all processes that were forgotten and may return; no process has this name.

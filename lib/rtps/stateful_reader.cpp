@@ -110,6 +110,10 @@ void StatefulReader::receive_again(const Guid& writer,
     schedule(*known, now);
 }
 
+void StatefulReader::limit_samples(const Guid& writer, std::uint64_t size) {
+    if (Writer* const known = find(writer)) known->largest_sample = size;
+}
+
 StatefulReader::Writer* StatefulReader::find(const Guid& writer) {
     if (last_found_ != nullptr && last_found_->proxy.guid() == writer) return last_found_;
     const auto known = writers_.find(writer);
@@ -173,6 +177,8 @@ void StatefulReader::on_data_frag(const Guid& writer,
             refuse_for_good(*known, data_frag.number, reason, now, out);
     };
     if (data_frag.non_standard) return object(AbsentRanges::Reason::lost);
+    if (data_frag.sample_size > known->largest_sample)
+        return object(AbsentRanges::Reason::too_large);
     FragmentResult result = memory_->fragments.add(source(writer), data_frag, timestamp, now);
     switch (result.verdict) {
         case FragmentVerdict::duplicate:

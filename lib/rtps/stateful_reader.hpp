@@ -160,6 +160,8 @@ class StatefulReader {
     void pause(const Guid& writer, bool paused, MonoTime now);
     // Samples behind `after` are delivered once more, or those behind what is committed.
     void receive_again(const Guid& writer, std::optional<SequenceNumber> after, MonoTime now);
+    // Refuses larger fragmented samples of the writer, as if they were above FragmentLimits.
+    void limit_samples(const Guid& writer, std::uint64_t size);
 
     // Asks the writer to show that it lives and what it holds: an ACKNACK without final flag, which
     // is answered with a HEARTBEAT. Fast DDS answers an empty ACKNACK at once only if its base
@@ -217,6 +219,7 @@ class StatefulReader {
         std::uint32_t stuck_rounds{0};
         // Each waits for a second message that agrees: the first may be forged.
         std::map<SequenceNumber, Objection> objections;
+        std::uint64_t largest_sample{UINT64_MAX};
 
         SequenceNumber acked_base{0};  // base of the last ACKNACK
         std::optional<MonoTime> answered_at;

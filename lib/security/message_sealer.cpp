@@ -44,6 +44,8 @@ void MessageSealer::seal(const rtps::Transmit& clear, Traffic traffic) {
             timestamp = frame->whole();
             is_timestamp_written = false;
         }
+        // A rtps::DatagramProbe depends on the size of its datagram.
+        if (frame->id == wire::submessage_id::pad) append_to(message_, frame->whole());
         submessage_.clear();
         if (!wire::has_content(*frame) || !seal_submessage(*frame, job.link, submessage_)) continue;
         const std::size_t size = overhead + message_.size() + timestamp.size() + submessage_.size();

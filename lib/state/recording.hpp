@@ -31,8 +31,8 @@ struct RecordingOptions {
     std::string map_topic{"rt/map"};
     WallTime now{};
     MapLoader map_loader{MapLoader::current};
-    std::string map_loader_reason{};                // "ROS_DISTRO is jazzy"
-    std::uint64_t largest_map_message{UINT64_MAX};  // bytes
+    std::string map_loader_reason{};            // "ROS_DISTRO is jazzy"
+    std::uint64_t largest_message{UINT64_MAX};  // limits.sample_size, for any kind of file
     // Hears what is left out of a file, or is ambiguous in it.
     std::function<void(const std::string& file, const std::string& text)> warn{
         [](const std::string& /*file*/, const std::string& /*text*/) {}};

@@ -25,6 +25,7 @@ class Nobody final : public ValueSink {
     void begin_elements() override {}
     void end_elements() override {}
     void scalar(const Scalar&) override {}
+    bool skips_numbers(std::size_t) override { return true; }
 };
 
 void set_ros_text(Shape& shape) {

@@ -27,6 +27,8 @@ class ValueSink {
     virtual void begin_elements() = 0;
     virtual void end_elements() = 0;
     virtual void scalar(const Scalar& value) = 0;
+    // Asked before each number of a list. True: the sink does not need the `count` that are left.
+    virtual bool skips_numbers(std::size_t /*count*/) { return false; }
 };
 
 }  // namespace durability::types

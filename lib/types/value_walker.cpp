@@ -222,7 +222,16 @@ void ValueWalker::take_elements(const ShapeNode& node, std::span<const std::uint
     const std::uint32_t told =
         longest_ == 0 ? count : static_cast<std::uint32_t>(std::min<std::size_t>(count, longest_));
     sink_->begin_elements();
+    // A list that is cut short is walked, so that the error names its first missing element.
+    const ShapeNode& element = shape_[node.element];
+    const bool may_skip = inner.empty() && element.kind == NodeKind::primitive &&
+                          element.meaning != Meaning::enumeration &&
+                          std::size_t{told} * element.width <= cursor_.remaining();
     for (std::uint32_t i = 0; i < told && cursor_.ok(); ++i) {
+        if (may_skip && sink_->skips_numbers(told - i)) {
+            skip_values(shape_, node.element, told - i, cursor_);
+            break;
+        }
         if (inner.empty()) {
             take_at({{}, i}, node.element);
         } else {

@@ -1,5 +1,6 @@
 #include "wire/message_builder.hpp"
 
+#include "base/byte_writer.hpp"
 #include "wire/acknack.hpp"
 #include "wire/data.hpp"
 #include "wire/data_frag.hpp"
@@ -87,6 +88,16 @@ bool MessageBuilder::nack_frag(const NackFrag& value) {
 bool MessageBuilder::gap(const Gap& value) {
     if (!begin(gap_size(value))) return false;
     encode_gap(datagram_, value);
+    return true;
+}
+
+bool MessageBuilder::pad(std::uint16_t octets) {
+    if (!begin(std::size_t{4} + octets)) return false;
+    ByteWriter out(datagram_);
+    out.u8(submessage_id::pad);
+    out.u8(1);  // little-endian
+    out.u16(octets);
+    datagram_.resize(datagram_.size() + octets);
     return true;
 }
 

@@ -32,6 +32,7 @@ class MessageBuilder {
     [[nodiscard]] bool acknack(const AckNack& value);
     [[nodiscard]] bool nack_frag(const NackFrag& value);
     [[nodiscard]] bool gap(const Gap& value);
+    [[nodiscard]] bool pad(std::uint16_t octets);  // a multiple of 4, without the header
 
     // The finished datagram (empty when nothing was appended); the builder starts again.
     [[nodiscard]] Buffer take();

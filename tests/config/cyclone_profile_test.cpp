@@ -209,6 +209,9 @@ TEST_CASE("a Cyclone DDS file is read as leniently as Cyclone DDS reads it") {
         {"", "", "has no element"},
         {peer("base"), "", skipped("not CycloneDDS")},
         {std::string("\xff\xfe<\0C\0", 6), "", skipped("UTF-16")},
+        {"<CycloneDDS><!--" + std::string(1U << 20U, ' ') + "--></CycloneDDS>",
+         "",
+         skipped("more than 1 MiB")},
     });
 }
 

@@ -22,7 +22,7 @@ TEST_CASE("each deprecated option gives one warning, and is on its own manual pa
     const Loaded all =
         accepted(content_of(source_path("tests/released/b994c7c/config/every-option.yaml")));
     CHECK(all.warnings.size() == 15);
-    CHECK(all.config.limits.buffers == Limits{}.buffers);
+    CHECK(all.config.limits.buffers == 512U << 20U);
     CHECK(
         accepted("topics: [{ros_topic: /a}, {ros_topic: /b, ros_type: a/msg/B}]").warnings.size() ==
         2);
@@ -67,7 +67,7 @@ TEST_CASE("a deprecated value applies unless its replacement is given") {
     CHECK(limits("frontiers: 5, lost_processes: 20000").lost_processes == 20'000);
     CHECK(limits("sample_size: 1GiB").buffers == 2ULL << 30U);
     CHECK(limits("reorder_bytes: 64GiB").buffers == 64ULL << 30U);
-    CHECK(limits("coherent_set_bytes: 32MiB").buffers == 1ULL << 30U);
+    CHECK(limits("coherent_set_bytes: 64MiB").buffers == 2ULL << 30U);
     CHECK(limits("assembly_bytes: 1GiB, buffers: 512MiB").buffers == 512ULL << 20U);
     CHECK(accepted("cleanup:\ncontrol: {}\nmetrics: {interval: }").origins.empty());
 }

@@ -203,6 +203,8 @@ TEST_CASE("the largest sample has room in the buffers") {
                StartsWith("d.yaml:2:16: error: limits.sample_size: 300MiB is more than half of "
                           "limits.buffers; write limits.buffers: 600MiB"));
     CHECK(good("limits: { sample_size: 300MiB, buffers: 600MiB }\n").warnings.empty());
+    CHECK(good("limits: { buffers: 200MiB }\n").config.limits.sample_size == 100U << 20U);
+    CHECK(good("limits: { assembly_bytes: 1MiB }\n").config.limits.sample_size == 64U << 20U);
 }
 
 TEST_CASE("all problems are found in one run") {

@@ -79,6 +79,7 @@ TEST_CASE("every thread of the daemon has the policy and priority that are set f
                                                   {"durab-store", {SCHED_FIFO, 3}},
                                                   {"durab-sync", {SCHED_FIFO, 2}},
                                                   {"durab-log", {SCHED_OTHER, 0}},
+                                                  {"durab-status", {SCHED_OTHER, 0}},
                                                   {"durab-cleanup", {SCHED_OTHER, 0}}};
     const auto until = std::chrono::steady_clock::now() + patience;
     std::map<std::string, Scheduled> found = threads_of(daemon->pid());

@@ -101,6 +101,41 @@ std::string metadata_of(bool is_sqlite, const std::string& mode, const std::stri
         file);
 }
 
+// An import with 300 MiB of address space. The sanitizers need more than any such limit.
+std::string refusal_in_little_memory(const Robot& robot, const std::string& path) {
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+    constexpr const char* limit = "--as=unlimited";
+#else
+    constexpr const char* limit = "--as=314572800";
+#endif
+    Process tool(
+        {"prlimit",
+         {limit, program_path("durabilityctl"), "import", path, "--socket", robot.socket()},
+         {}});
+    CHECK(tool.wait(patience).value().status > 0);
+    return tool.output();
+}
+
+TEST_CASE("a bag past a limit is refused before it is unpacked") {
+    Robot robot;
+    robot.start();
+    const ScratchFolder bag;
+    // 900 MiB in frames of which none declares the whole size.
+    Buffer message = compressed(note(1));
+    const Buffer megabyte = compressed(Buffer(1U << 20U));
+    for (int frames = 0; frames < 900; ++frames)
+        message.insert(message.end(), megabyte.begin(), megabyte.end());
+    SqliteBag(bag.path("a.db3")).add(1, message);
+    CHECK_THAT(refusal_in_little_memory(robot, bag.path("a.db3")), Contains("limits.sample_size"));
+
+    const std::string entry = GENERATE("  - 1\n", "[1,1],", "  a: b\n");
+    std::string metadata = metadata_of(true, "MESSAGE", "a.db3") + "more:\n";
+    while (metadata.size() < 12'000'000)
+        metadata += entry;
+    CHECK_THAT(refusal_in_little_memory(robot, bag.write("metadata.yaml", metadata)),
+               Contains("more than 300000 entries"));
+}
+
 TEST_CASE("each storage and compression of a bag gives the same state") {
     Robot robot;
     robot.start();

@@ -72,6 +72,8 @@ durabilityd_add_command_test("interop/stories: 300 stories" LABELS slow CPU 200
 durabilityd_add_command_test("interop/stories: 300 stories with two daemons" LABELS slow CPU 200
     ENVIRONMENT DURABILITYD_SIM_RUNS=300 COMMAND ${interop_tests} [redundancy])
 
+durabilityd_add_command_test("interop/large_maps: 512 MiB" LABELS slow CPU 200 COMMAND ${interop_tests} [largest_map])
+
 # Some cases once more with the Cyclone DDS and Fast DDS of Debian 13.
 function(add_debian_13_test name spec)
     durabilityd_add_command_test("interop_debian_13: ${name}" LABELS interop debian_13 ${ARGN} CPU 25
@@ -102,7 +104,7 @@ add_fastdds_3_6_test("sample sizes" "samples of every size*")
 add_fastdds_3_6_test("key types" "keep last 1 keeps the newest sample of each instance*")
 add_fastdds_3_6_test("secured late" "[in:interop/security][late]")
 add_fastdds_3_6_test(server "a client with a best-effort reader is served")
-foreach(suite history_test keys_test lifecycle_test matrix_test peers_test qos_test readers_test ros_test secured_test ipv6 state
+foreach(suite history_test keys_test large_maps_test lifecycle_test matrix_test peers_test qos_test readers_test ros_test secured_test ipv6 state
         no_harm/crash_cover_test no_harm/discovery_test no_harm/history_test no_harm/outdated_test no_harm/parts_test
         security/late_reader_test security/restart_test topologies/discovery_server_test topologies/modes_test)
     add_fastdds_3_6_test(${suite} "[in:interop/${suite}]~[.]" slow)

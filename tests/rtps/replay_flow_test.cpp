@@ -175,7 +175,10 @@ TEST_CASE("the pace halves after an overflow, within its bounds, and recovers") 
 
     rtps::Pacer remote(false);
     remote.speed_up();
-    CHECK(time_per_burst(remote, at(1s)) == pace::pace_interval);
+    CHECK(time_per_burst(remote, at(1s)) == pace::pace_interval / 2);
+    remote.speed_up();
+    remote.speed_up();
+    CHECK(time_per_burst(remote, at(2s)) == pace::gigabit_interval);
 }
 
 TEST_CASE("a Fast DDS reader that truncates datagrams gets repairs of at most 1200 octets") {

@@ -321,7 +321,7 @@ TEST_CASE("replication: a loss that no daemon can fill is reported, also by a ne
     world.start_daemon(0);
     world.start_daemon(1);
     Application& talker = world.start_application(vendor::eprosima);
-    ModelWriter& writer = world.matched_writer(talker, {.depth = 1});
+    ModelWriter& writer = world.matched_writer(talker, {.depth = 1, .applies_depth = true});
     world.write(writer);
     world.run(1s);
     world.cut(talker, 0);

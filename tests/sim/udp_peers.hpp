@@ -27,6 +27,11 @@ class Peers {
     // Says good-bye, and is gone.
     void end(Application& application);
     void end_all();
+    // Closes its socket without a goodbye.
+    void kill(const Application& application) {
+        std::erase_if(members_,
+                      [&](const Member& one) { return one.application.get() == &application; });
+    }
     [[nodiscard]] std::size_t count() const { return members_.size(); }
 
     // All of them live on until it is done; false when that took longer than `patience`. `done` is

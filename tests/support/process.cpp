@@ -239,14 +239,14 @@ std::optional<Ended> Process::wait(Milliseconds timeout) {
     return ended_;
 }
 
-std::optional<std::uint64_t> Process::resident_kib() const {
+std::optional<std::uint64_t> Process::status_kib(std::string_view wanted) const {
     if (ended_) return std::nullopt;
     std::ifstream status(fmt::format("/proc/{}/status", pid_));
     for (std::string line; std::getline(status, line);) {
         std::istringstream words(line);
         std::string key;
         std::uint64_t kib = 0;
-        if (words >> key >> kib && key == "VmRSS:") return kib;
+        if (words >> key >> kib && key == wanted) return kib;
     }
     return std::nullopt;
 }

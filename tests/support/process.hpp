@@ -70,10 +70,12 @@ class Process {
     std::optional<Ended> wait(Milliseconds timeout);
 
     // Nothing once it has ended.
-    std::optional<std::uint64_t> resident_kib() const;
+    std::optional<std::uint64_t> resident_kib() const { return status_kib("VmRSS:"); }
+    std::optional<std::uint64_t> peak_resident_kib() const { return status_kib("VmHWM:"); }
     std::optional<double> cpu_seconds() const;  // user and system, all threads
 
   private:
+    std::optional<std::uint64_t> status_kib(std::string_view wanted) const;
     void read_output(const std::stop_token& stop);
 
     pid_t pid_{-1};

@@ -28,9 +28,9 @@ struct Limits {
     std::uint64_t served_groups{5'000};
     std::uint64_t matches{100'000};
     std::uint64_t partitions_per_endpoint{64};
-    std::uint64_t sample_size{64ULL << 20U};
-    std::uint64_t buffers{512ULL << 20U};  // for samples that are not yet whole or in order
-    std::uint64_t coherent_sets{1'000};    // being received at once
+    std::uint64_t sample_size{640ULL << 20U};
+    std::uint64_t buffers{1'280ULL << 20U};  // for samples that are not yet whole or in order
+    std::uint64_t coherent_sets{1'000};      // being received at once
     std::uint64_t uncommitted_bytes{64ULL << 20U};  // received and waiting for the disk
     std::uint64_t total_samples{10'000'000};
     std::uint64_t total_bytes_disk{16ULL << 30U};

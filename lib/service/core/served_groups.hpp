@@ -61,6 +61,7 @@ struct SourceWriter {
     FirstSamples first_samples;
     // `samples` when it last lost its liveliness, and with that its instances. Set by OwnerWatch.
     std::optional<std::uint64_t> samples_at_lapse;
+    std::uint64_t largest_sample{0};  // by sample_limit(), as its reader was last told
 };
 
 // What is known of a group's type, and what that is good for.
@@ -144,10 +145,10 @@ struct ServedGroup {
     bool has_data{false};  // a writer has shown that it has samples, stored or not
     // A reader of the topic is being served that must hear of what living writers write meanwhile.
     bool is_minded{false};
-    bool lacks_newest{false};   // that was larger than limits.sample_size
+    bool lacks_newest{false};   // that was larger than sample_limit()
     std::uint64_t replayed{0};  // samples handed to late readers in this run
     std::uint64_t resent{0};    // of these, samples that their reader may have had already
-    // By source writer: samples above limits.sample_size that never reached the store.
+    // By source writer: samples above sample_limit() that never reached the store.
     struct Oversized {
         std::uint64_t samples{0};
         SequenceNumber last{0};

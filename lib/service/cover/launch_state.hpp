@@ -31,6 +31,7 @@ struct LaunchState {
     };
     Kind kind{Kind::ended};
     std::vector<GuidPrefix> witnesses{};  // an answer of one of them shows that the cover lasts
+    friend bool operator==(const LaunchState&, const LaunchState&) = default;
 };
 
 // Notes the end of a participant in those that it was a companion of, and returns them.

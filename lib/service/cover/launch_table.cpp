@@ -228,11 +228,13 @@ MonoTime LaunchTable::heard(const GuidPrefix& participant) const {
 }
 
 void LaunchTable::save(const GuidPrefix& participant) {
+    summaries_.clear();
     context_.save(
         store::RecordKind::identity, member_key(participant), encode(members_.at(participant)));
 }
 
 void LaunchTable::erase(const GuidPrefix& participant) {
+    summaries_.clear();
     context_.erase(store::RecordKind::identity, member_key(participant));
     newcomers_.erase(participant);
     members_.erase(participant);
@@ -295,27 +297,36 @@ void LaunchTable::note_covered(const ServedGroup& group, MonoTime now) {
     }
 }
 
+bool LaunchTable::take_companion(const GuidPrefix& program, const GuidPrefix& candidate) {
+    Member& member = members_.at(program);
+    if (heard(candidate) <= std::max(member.found, member.started)) return false;
+    member.has_companions = true;
+    save(program);
+    return true;
+}
+
 // The end of a program is noticed late, so only its answer shows that it still ran when another one
 // published. One without a covered topic needs no probe: it matters only if it publishes later.
 std::set<GuidPrefix> LaunchTable::find_companions() {
+    std::vector<std::pair<MonoTime, GuidPrefix>> covered;  // the latest first
+    for (const auto& [prefix, member] : members_) {
+        if (member.covered_since != MonoTime::max())
+            covered.emplace_back(member.covered_since, prefix);
+    }
+    std::ranges::sort(covered, std::greater{});
     std::set<GuidPrefix> awaited;
     for (auto& [prefix, program] : members_) {
-        if (is_launcher(program)) continue;
+        if (is_launcher(program) || (program.has_companions && program.is_gone)) continue;
         const MonoTime ran_until =
             program.covered_since == MonoTime::max() ? MonoTime::max() : heard(prefix);
-        for (const auto& [candidate, other] : members_) {
-            if (other.covered_since == MonoTime::max() || other.process == program.process)
-                continue;
-            if (ran_until <= other.covered_since) {
+        for (const auto& [since, candidate] : covered) {
+            if (members_.at(candidate).process == program.process) continue;
+            if (ran_until <= since) {
                 awaited.insert(prefix);
-            } else if (program.has_companions) {
-                continue;
-            } else if (heard(candidate) > std::max(program.found, program.started)) {
-                program.has_companions = true;
-                save(prefix);
-            } else {
+            } else if (!program.has_companions && !take_companion(prefix, candidate)) {
                 awaited.insert(candidate);
             }
+            if (program.has_companions) break;
         }
     }
     std::erase_if(awaited, [this](const GuidPrefix& one) { return members_.at(one).is_gone; });
@@ -562,14 +573,22 @@ MonoTime LaunchTable::next_deadline() const {
     return std::min({next_round_, next_admission_, absent_due_, survivors});
 }
 
+LaunchTable::Summary LaunchTable::summary_of(const Launch& launch) const {
+    return {state_of(launch), has_several_processes(members_, launch.members)};
+}
+
 std::optional<LaunchTable::Status> LaunchTable::status_of(const GuidPrefix& participant) const {
     using Kind = LaunchState::Kind;
     const Launch* launch = launch_of(participant);
     if (launch == nullptr) return std::nullopt;
     const Member& own = members_.at(participant);
-    const LaunchState state = state_of(*launch);
+    const auto [summary, is_new] = summaries_.try_emplace(own.launch);
+    if (is_new) summary->second = summary_of(*launch);
+    if constexpr (costly_invariants)
+        invariant(summary->second == summary_of(*launch), "each change of a member is saved");
+    const LaunchState& state = summary->second.state;
     Status status;
-    status.depends_on_others = has_several_processes(members_, launch->members) ||
+    status.depends_on_others = summary->second.has_several_processes ||
                                own.launcher != unknown_prefix || own.has_companions;
     status.is_running = state.kind == Kind::running || state.kind == Kind::launcher_runs;
     for (const GuidPrefix& witness : state.witnesses) {

@@ -72,6 +72,12 @@ class LaunchTable {
         std::set<GuidPrefix> members;
         MonoTime last_loss{MonoTime::min()};  // of a witness
     };
+    struct Summary {
+        LaunchState state;
+        bool has_several_processes{false};
+        friend bool operator==(const Summary&, const Summary&) = default;
+    };
+    [[nodiscard]] Summary summary_of(const Launch& launch) const;
 
     void admit_identified(Now now);
     void admit(const discovery::RemoteParticipant& remote, Now now);
@@ -90,6 +96,8 @@ class LaunchTable {
     void note_covered(const ServedGroup& group, MonoTime now);
     // Sets LaunchMember::has_companions. Returns the participants whose answers are still needed.
     std::set<GuidPrefix> find_companions();
+    // False: the candidate has not been heard since the program started.
+    bool take_companion(const GuidPrefix& program, const GuidPrefix& candidate);
     void merge(GuidPrefix one, GuidPrefix other);
     void probe_round(MonoTime now);
     void probe_some(std::vector<GuidPrefix> candidates, MonoTime now);
@@ -112,10 +120,12 @@ class LaunchTable {
 
     Context& context_;
     Parts parts_;
-    bool is_needed_{false};                     // some rule asks for cover
-    bool has_losses_{false};                    // since remove_unneeded()
-    LocalParticipants members_;                 // and launchers
-    std::map<GuidPrefix, Launch> launches_;     // by LaunchMember::launch
+    bool is_needed_{false};                  // some rule asks for cover
+    bool has_losses_{false};                 // since remove_unneeded()
+    LocalParticipants members_;              // and launchers
+    std::map<GuidPrefix, Launch> launches_;  // by LaunchMember::launch
+    // A cache for status_of(), which is asked for each source. Any change of a member empties it.
+    mutable std::map<GuidPrefix, Summary> summaries_;
     std::set<GuidPrefix> unidentified_;         // participants that may still prove to be tools
     std::map<GuidPrefix, MonoTime> newcomers_;  // members that may belong to more: until when
     std::map<GuidPrefix, MonoTime> asked_;      // launches that owe an answer: since when

@@ -201,6 +201,7 @@ std::vector<discovery::EndpointData> Ingest::follow_rules(Now now) {
     readers_.refresh_audiences();
     for (const auto& [key, group] : context_.groups.all()) {
         read_daemons(key.topic, now);
+        writers_.follow_sample_limit(*group, now);
         for (const auto& [guid, writer] : group->writers)
             readers_.marks().review(writer.data, group.get(), now.mono);
     }
@@ -370,7 +371,9 @@ void Ingest::on_backlog(const store::GroupBacklog& backlog, Now now) {
     if (group == nullptr || !gate_.set_backlog_full(backlog.group, backlog.full)) return;
     for (const auto& [guid, writer] : group->writers)
         participant_.pause_writer(guid, gate_.is_paused(backlog.group, guid));
-    if (!backlog.full) return;
+    if (!backlog.full) return recorder_.on_backlog_ended();
+    // The backpressure behind a large map says nothing about the disk.
+    if (recorder_.has_large_sample()) return;
     context_.report(context_.domain_event(
                         EventKind::IngestStalled,
                         {{"topic", group->meta.key.topic}, {"limit", "limits.uncommitted_bytes"}}),

@@ -6,6 +6,7 @@
 #include "model/put_writer.hpp"
 #include "service/ingest/lost_range.hpp"
 #include "service/peers/peer_services.hpp"
+#include "service/rules/sample_limit.hpp"
 #include "service/rules/topic_kind.hpp"
 
 #include <algorithm>
@@ -127,16 +128,17 @@ void Recorder::skip(ServedGroup& group,
     if (range.too_large) {
         if (!group.is_outranked(source)) group.lacks_newest = true;
         count_oversized(group, source.source, numbers);
+        const std::string limit(sample_limit(context_.config.limits, group).option);
         context_.report(make_event(EventKind::SampleRejected,
                                    {{"topic", group.meta.key.topic},
                                     {"writer", to_string(range.writer)},
                                     {"number", std::to_string(range.number.value)},
-                                    {"limit", "limits.sample_size"}}),
+                                    {"limit", limit}}),
                         to_string(range.writer),
                         now);
         loss = Loss{Loss::Cause::rejected,
                     static_cast<std::uint64_t>(range.number.value - range.first.value + 1),
-                    "limits.sample_size",
+                    limit,
                     {},
                     range.number};
     } else {
@@ -385,6 +387,10 @@ void Recorder::note_live(ServedGroup& group, const SetMember& sample, bool is_la
 
 void Recorder::submit() {
     if (batch_.empty()) return;
+    const std::uint64_t limit = context_.config.limits.uncommitted_bytes;
+    const auto is_large = [limit](const auto& entry) { return entry.payload.size() > limit; };
+    if (batch_.bytes() > limit && std::ranges::any_of(batch_.entries(), is_large))
+        has_large_sample_ = true;
     context_.commands.emplace_back(store::Append{std::move(batch_)});
     batch_ = store::AppendBatch{};
 }

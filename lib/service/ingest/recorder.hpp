@@ -53,6 +53,9 @@ class Recorder {
     void open_windows(Now now);
     // Appends the batch to the store's commands.
     void submit();
+    // Whether a single sample has exceeded limits.uncommitted_bytes since on_backlog_ended().
+    [[nodiscard]] bool has_large_sample() const { return has_large_sample_; }
+    void on_backlog_ended() { has_large_sample_ = false; }
     void forget(const ServedGroup& group);
 
     // Samples of groups with ServedGroup::is_minded, since the last call. Those that may lose by
@@ -111,6 +114,7 @@ class Recorder {
     LossTable& losses_;
     DaemonCopies copies_;
     store::AppendBatch batch_;
+    bool has_large_sample_{false};
     CoherentSets sets_;
     std::map<Guid, Stall> wide_sets_;  // writers whose open set may exceed an ACKNACK's window
     std::vector<LiveSample> live_;

@@ -8,6 +8,7 @@
 #include "service/ros/buffer_channels.hpp"
 #include "service/rules/contract_resolver.hpp"
 #include "service/rules/crash_cover.hpp"
+#include "service/rules/sample_limit.hpp"
 #include "service/rules/topic_kind.hpp"
 
 #include <algorithm>
@@ -206,9 +207,27 @@ void WriterTable::match(ServedGroup& group,
     rtps::MatchOptions options;
     options.resume_after = last_safe;
     participant_.match_writer(writer.ingest_reader, writer.data, options, now.mono);
+    writer.largest_sample = sample_limit(context_.config.limits, group).bytes;
+    participant_.limit_samples(writer.data.guid, writer.largest_sample);
     participant_.pause_writer(writer.data.guid,
                               parts_.gate.is_paused(group.handle, writer.data.guid));
     parts_.readers.attach_echoes(writer.data, writer.ingest_reader);
+}
+
+void WriterTable::follow_sample_limit(ServedGroup& group, Now now) {
+    const std::uint64_t limit = sample_limit(context_.config.limits, group).bytes;
+    for (auto& [guid, writer] : group.writers) {
+        participant_.limit_samples(guid, limit);
+        const bool has_grown = std::exchange(writer.largest_sample, limit) < limit;
+        const auto status = participant_.writer_status(guid);
+        const auto refused = group.oversized.find(writer.source);
+        if (!has_grown || !group.lacks_newest || !status || refused == group.oversized.end() ||
+            refused->second.last != status->received)
+            continue;
+        group.lacks_newest = false;
+        participant_.unmatch_writer(guid, true);
+        match(group, writer, previous(status->received), now);
+    }
 }
 
 EntityId WriterTable::add_daemon_writer(const ServedGroup& group,

@@ -67,6 +67,8 @@ class WriterTable {
     void record_delayed(const std::string& topic);
     // Tells the store the writer's QoS again, under `contract`.
     void update_qos(const ServedGroup& group, const SourceWriter& writer, const Contract& contract);
+    // After a reload. Requests a refused newest sample again if it may fit now.
+    void follow_sample_limit(ServedGroup& group, Now now);
     void on_answered(const Guid& writer, MonoTime now);
     // The writer's node or location has changed.
     void on_described(const Guid& writer);

@@ -373,6 +373,7 @@ void Delivery::give_numbers() {
         ArrivalSet missing = reader->tail();
         share.owed = reader->decision.owed.ranges();
         share.open = missing.ranges();
+        share.largest_payload = reader->decision.largest_payload;
         share.ends_sets = reader->data.qos.presentation.coherent_access &&
                           !discovery::peer_facts(reader->data.vendor).ignores_coherent_sets;
         missing.add(reader->decision.owed);

@@ -405,11 +405,10 @@ bool DomainFacts::has_unseen_writer(const LateReader& reader, bool counts_unhear
     };
     const discovery::Sedp& endpoints = from_.writers.endpoints();
     return std::ranges::any_of(endpoints.of_topic(reader.data.topic), [&](const Guid& guid) {
-        const discovery::EndpointData* writer =
-            guid.entity.is_writer() ? endpoints.find_writer(guid) : nullptr;
+        if (!guid.entity.is_writer() || !is_unrecorded(guid)) return false;
+        const discovery::EndpointData* writer = endpoints.find_writer(guid);
         const discovery::RemoteParticipant* owner = from_.writers.participants().find(guid.prefix);
-        return writer != nullptr && owner != nullptr && is_unrecorded(guid) &&
-               !service_announcement(owner->data) &&
+        return writer != nullptr && owner != nullptr && !service_announcement(owner->data) &&
                discovery::match(*writer, reader.data) == discovery::MismatchReason::none &&
                discovery::could_discover(from_.writers.participants().location_of(guid.prefix),
                                          reader.location);
@@ -486,8 +485,9 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
                         (reader.is_daemon() && !is_passed_to_daemons(source, publisher)) ||
                         (!sends_key_hashes(source) && matches_only_fastdds(group, reader.data));
     result.is_withheld =
-        group.policy.is_cover() && (group.is_hidden || is_uncovered(group, source, reader) ||
-                                    from_.cover.awaits_launch(source, reader.launch_asked));
+        group.policy.is_cover() &&
+        (group.is_hidden || is_uncovered(group, source, reader) ||
+         from_.cover.awaits_launch(source, reader.launch_asked) || has_unseen_writer(reader, true));
     return result;
 }
 
@@ -497,8 +497,7 @@ bool DomainFacts::is_uncovered(const ServedGroup& group,
     const PublisherLife& life = from_.publishers.life_of(source);
     return !from_.cover.why_withheld(group, source, reader.location).empty() ||
            (!reader.location.is_on_this_machine() &&
-            from_.reachability.was_cut_off(reader.location.host, life.appeared, life.ended)) ||
-           has_unseen_writer(reader, true);
+            from_.reachability.was_cut_off(reader.location.host, life.appeared, life.ended));
 }
 
 std::vector<Guid> DomainFacts::awaited_launches(const ServedGroup& group,
@@ -510,6 +509,7 @@ std::vector<Guid> DomainFacts::awaited_launches(const ServedGroup& group,
         if (!is_uncovered(group, source, reader) && from_.cover.awaits_launch(source, since))
             sources.push_back(source);
     }
+    if (!sources.empty() && has_unseen_writer(reader, true)) sources.clear();
     return sources;
 }
 

@@ -86,7 +86,8 @@ class DomainFacts final : public DeliveryFacts {
     [[nodiscard]] bool sends_key_hashes(const Guid& source) const;
 
   private:
-    // Whether crash cover withholds the source from the reader, whatever its launch answers.
+    // Whether crash cover withholds the source from the reader, whatever its launch answers and
+    // whichever other writers there are.
     [[nodiscard]] bool is_uncovered(const ServedGroup& group,
                                     const Guid& source,
                                     const LateReader& reader) const;

@@ -1,4 +1,5 @@
 // What durabilityctl shows of a domain.
+#include "base/quoting.hpp"
 #include "discovery/peer_facts.hpp"
 #include "model/ros_names.hpp"
 #include "service/ingest/ingest.hpp"
@@ -12,6 +13,7 @@
 #include "service/ros/buffer_channels.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
+#include "service/rules/sample_limit.hpp"
 #include "service/topics/stall_monitor.hpp"
 
 #include <fmt/format.h>
@@ -107,6 +109,15 @@ std::string address_text(const Locator& locator) {
     return text.substr(0, text.find(':'));
 }
 
+std::string cure_of_oversize(std::string_view limit, const std::string& topic) {
+    if (limit == "limits.sample_size")
+        return "raise limits.sample_size, restart the daemon, and publish again";
+    return fmt::format(
+        "run {} to keep it on disk, or raise {}",
+        cited(shell_command("sudo durabilityctl keep", ros_topic_of_dds(topic).value_or(topic))),
+        limit);
+}
+
 // What the store found counts after what keeps samples out, and before what is as it should be.
 void judge_state(const DomainView& domain, const ServedGroup& group, TopicStatus& topic) {
     if (!group.problem.empty()) {
@@ -127,10 +138,12 @@ void judge_state(const DomainView& domain, const ServedGroup& group, TopicStatus
     // Once the writers have gone, the refusal lasts as long as its loss does.
     if (group.lacks_newest && (!group.writers.empty() || group.policy.is_cover() ||
                                domain.ingest.losses().find(group.meta.key) != nullptr)) {
-        return put_state(topic,
-                         TopicState::full,
-                         "its newest message is larger than limits.sample_size, and is not kept",
-                         "raise limits.sample_size, restart the daemon, and publish again");
+        const std::string_view limit = sample_limit(domain.options.config.limits, group).option;
+        return put_state(
+            topic,
+            TopicState::full,
+            fmt::format("its newest message is larger than {}, and is not kept", limit),
+            cure_of_oversize(limit, topic.topic));
     }
     if (topic.state != TopicState::ok) return;
     if (const Stall* const stall = domain.stalls.of_group(group))

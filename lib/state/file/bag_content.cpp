@@ -5,6 +5,7 @@
 #include "base/text.hpp"
 #include "exchange/ros_channel.hpp"
 #include "model/ros_names.hpp"
+#include "model/sample_decoder.hpp"
 #include "store/api/store_options.hpp"
 #include "wire/cdr.hpp"
 
@@ -61,6 +62,8 @@ GroupMeta group_of(const BagStream& stream, std::int16_t representation) {
 
 class BagContent final : public ContentSource {
   public:
+    explicit BagContent(std::uint64_t largest)
+        : largest_(std::min(largest, store::largest_sample)) {}
     ~BagContent() override {
         if (file_ != nullptr) file_->rest();
     }
@@ -111,10 +114,14 @@ class BagContent final : public ContentSource {
     }
 
     Result<ByteView> payload_of(const BagMessage& message) {
+        if (message.size > largest_) return sample_too_large(message.size, largest_);
         if (file_ != nullptr && file_ != message.file.get()) file_->rest();
         file_ = message.file.get();
         const auto stored = file_->payload_at(message.place);
-        return stored ? unpack_message(*stored, store::largest_sample, unpacked_) : stored;
+        auto payload = stored ? unpack_message(*stored, largest_, unpacked_) : stored;
+        if (stored && !payload && payload.error().code == Errc::resource_limit)
+            payload.error().detail += ", which is limits.sample_size";
+        return payload;
     }
 
     // Also counts the size of the message.
@@ -128,6 +135,7 @@ class BagContent final : public ContentSource {
         return exchange::damaged(message.place.offset, "a message has no CDR header");
     }
 
+    std::uint64_t largest_;
     TopicDescription description_;
     std::vector<Entry> entries_;
     std::size_t next_{0};
@@ -173,7 +181,7 @@ class BagRecording final : public Recording {
         const auto streams =
             std::ranges::find_if(topics_, [&](auto one) { return one.front().topic == topic; });
         if (streams == topics_.end()) return nullptr;
-        auto content = std::make_unique<BagContent>();
+        auto content = std::make_unique<BagContent>(state_.largest_message);
         for (const BagStream& stream : *streams) {
             if (!stream.obstacle.empty()) return fail(Errc::unsupported, stream.obstacle);
             if (auto added = content->add(stream); !added) return tl::unexpected(added.error());

@@ -18,6 +18,12 @@ namespace {
 
 constexpr std::string_view bag_root = "rosbag2_bagfile_information";
 constexpr std::size_t largest_profiles = 1U << 20U;
+// The parser takes up to 1 KiB of memory for each. A topic with one publisher has about 30.
+constexpr std::ptrdiff_t most_entries = 300'000;
+
+bool may_begin_entry(char c) {
+    return std::string_view(":,-?[{").find(c) != std::string_view::npos;
+}
 
 // Aliases let a small file repeat a large node, so the work on a document is counted.
 class YamlBudget {
@@ -167,6 +173,9 @@ Result<BagMetadata> parse_bag_metadata(std::string_view yaml) {
         return fail(Errc::corrupt,
                     fmt::format("the metadata exceeds {}", rounded_size(largest_metadata)));
     }
+    if (std::ranges::count_if(yaml, may_begin_entry) > most_entries)
+        return fail(Errc::corrupt,
+                    fmt::format("the metadata has more than {} entries", most_entries));
     try {
         return read_metadata(YAML::Load(types::normalized_definition(yaml)));
     } catch (const YAML::Exception& error) {

@@ -134,7 +134,8 @@ Status BagScan::add_message(const std::shared_ptr<BagFile>& file,
     ++candidates.stream.recorded;
     const Order order{time, ++message_count_};
     noted_ -= candidates.messages.size() + candidates.last_of_frame.size();
-    BagMessage message{file, entry.place, entry.publish_time != 0 ? entry.publish_time : time};
+    BagMessage message{
+        file, entry.place, entry.publish_time != 0 ? entry.publish_time : time, entry.size};
     if (candidates.stream.is_static_transforms) {
         Buffer unpacked;
         auto payload = entry.size <= largest_transforms ? file->payload() : Result<ByteView>();
@@ -191,6 +192,7 @@ std::vector<TopicSummary> BagScan::empty_topics() const {
 Result<BagState> BagScan::finish() {
     BagState state;
     state.cut = cut_;
+    state.largest_message = options_.largest_message;
     state.empty_topics = empty_topics();
     if (!until_) return state;
     if (auto checked = options_.check_not_before(wall_time_of(*until_), wall_time_of(first_time_));

@@ -21,6 +21,7 @@ struct BagMessage {
     std::shared_ptr<BagFile> file;
     exchange::Place place;
     std::uint64_t time{0};  // of its publication, or else of its recording
+    std::uint64_t size{0};  // as stored
 };
 
 // The messages of one topic and type.
@@ -42,6 +43,7 @@ struct BagState {
     std::vector<BagStream> streams;  // by topic; each has messages
     std::optional<RecordingCut> cut;
     std::vector<TopicSummary> empty_topics;
+    std::uint64_t largest_message{UINT64_MAX};  // see RecordingOptions
 };
 
 class BagScan {

@@ -73,7 +73,8 @@ class StateRecording final : public Recording {
 
 Result<std::unique_ptr<Recording>> open_state_recording(std::shared_ptr<exchange::Source> source,
                                                         const RecordingOptions& options) {
-    auto file = exchange::StateFile::open_quickly(*source);
+    auto file =
+        exchange::StateFile::open_quickly(*source, {.sample_size = options.largest_message});
     if (!file) return tl::unexpected(file.error());
     const WallTime moment = std::max((*file)->moment(), WallTime{});
     if (const auto wanted = options.moment ? options.moment(moment) : std::nullopt) {

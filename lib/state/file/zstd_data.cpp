@@ -117,15 +117,22 @@ Result<ByteView> unpack_message(ByteView stored, std::uint64_t largest, Buffer& 
         return fail(Errc::resource_limit,
                     fmt::format("a message decompresses to more than {}", rounded_size(largest)));
     };
-    space.clear();
-    const std::uint64_t declared = ::ZSTD_getFrameContentSize(stored.data(), stored.size());
-    if (declared <= largest) space.reserve(declared);
+    // A frame need not declare its size, so a first pass counts the bytes and keeps none.
+    std::uint64_t size = 0;
     ZstdStream stream;
-    const Status done = stream.feed(stored, [&](ByteView bytes) -> Status {
-        if (space.size() + bytes.size() > largest) return too_large();
-        space.insert(space.end(), bytes.begin(), bytes.end());
-        return {};
+    Status done = stream.feed(stored, [&](ByteView bytes) -> Status {
+        size += bytes.size();
+        return size > largest ? too_large() : Status{};
     });
+    if (done && !stream.is_in_frame()) {
+        if (size > space.capacity()) space = Buffer{};
+        space.clear();
+        space.reserve(size);
+        done = stream.feed(stored, [&](ByteView bytes) {
+            space.insert(space.end(), bytes.begin(), bytes.end());
+            return Status{};
+        });
+    }
     if (done && !stream.is_in_frame()) return ByteView(space);
     if (!done && done.error().code != Errc::corrupt) return tl::unexpected(done.error());
     return fail(

@@ -90,7 +90,7 @@ Result<std::unique_ptr<Recording>> open_map_recording(const std::string& path,
     if (!settings) return nullptr;
     const std::string image_path =
         (std::filesystem::path(path).parent_path() / settings->image).string();
-    const auto image = read_image_file(image_path, path, options.largest_map_message);
+    const auto image = read_image_file(image_path, path, options.largest_message);
     if (!image) return tl::unexpected(image.error());
     auto map = grid_of_map(*settings, bytes_of(*image), options.map_loader, options.now);
     if (!map) return in_file(image_path, map.error());

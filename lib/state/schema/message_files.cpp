@@ -51,7 +51,7 @@ Result<std::string> find_definition(const std::vector<std::string>& folders,
         const fs::path file = fs::path(folder) / "share" / (type + ".msg");
         std::error_code error;
         if (fs::is_regular_file(file, error))
-            return read_regular(file.string(), longest_definition);
+            return read_whole_file(file.string(), longest_definition);
     }
     return fail(Errc::not_found,
                 fmt::format("{0} is not installed here. To do: install {1}, or run 'source "

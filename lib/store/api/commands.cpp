@@ -45,10 +45,11 @@ void AppendBatch::add(GroupHandle group,
                       Payload payload,
                       bool comes_once) {
     ByteView stable;
+    Buffer* owner = nullptr;
     // A large owned payload is kept as it is; small ones are cheaper packed together.
     if (payload.is_owned() && payload.size() >= chunk_size / 8) {
-        adopted_.push_back(payload.take());
-        stable = adopted_.back();
+        owner = adopted_.emplace_back(std::make_unique<Buffer>(payload.take())).get();
+        stable = *owner;
     } else {
         stable = copy(payload.view());
     }
@@ -61,6 +62,7 @@ void AppendBatch::add(GroupHandle group,
                              received,
                              stable,
                              comes_once});
+    entries_.back().owner = owner;
 }
 
 void AppendBatch::mark(GroupHandle group,

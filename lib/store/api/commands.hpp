@@ -73,6 +73,8 @@ class AppendBatch {
         // Of a backlog from an unverified clock: the other writers whose values outdate it by a
         // later timestamp, each from the given number on.
         std::span<const SampleId> rivals{};
+        // Owns a large payload. The store may take the bytes, and `payload` is invalid afterwards.
+        Buffer* owner{nullptr};
 
         // When a reader that was there all the time got the sample, as far as that is known.
         [[nodiscard]] WallTime published() const {
@@ -131,7 +133,7 @@ class AppendBatch {
     std::vector<Entry> entries_;
     std::vector<std::vector<SampleId>> rivals_;
     std::vector<std::unique_ptr<std::uint8_t[]>> chunks_;
-    std::vector<Buffer> adopted_;
+    std::vector<std::unique_ptr<Buffer>> adopted_;
     std::size_t chunk_free_{0};
     std::uint8_t* chunk_next_{nullptr};
     std::size_t bytes_{0};

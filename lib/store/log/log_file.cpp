@@ -13,6 +13,8 @@ namespace {
 // A commit frame costs 32 bytes; at most one for so many bytes of log. What is safe but not yet
 // vouched for is still recovered as long as it is whole, and idle logs are vouched for completely.
 constexpr std::uint64_t commit_spacing = 1024;
+// The most memory that a log keeps for its next batch.
+constexpr std::size_t largest_reserve = 4U << 20U;
 
 }  // namespace
 
@@ -141,7 +143,7 @@ bool LogFile::add_commit_frame() {
 Status LogFile::write_batch() {
     if (batch_.empty()) return {};
     salt_frames(batch_, salt_);
-    last_batch_ = batch_.size();
+    last_batch_ = batch_.size() > largest_reserve ? 0 : batch_.size();
     const std::uint64_t offset = size_;
     size_ += batch_.size();
     Status done{};
@@ -170,6 +172,7 @@ Status LogFile::write_batch() {
     } else {
         safe_ = written_;
         batch_.clear();
+        if (batch_.capacity() > largest_reserve) batch_ = Buffer{};
     }
     return done;
 }

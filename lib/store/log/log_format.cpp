@@ -191,6 +191,18 @@ void encode_sample(
     out.insert(out.end(), padding.data(), padding.data() + pad);
 }
 
+void encode_sample_in_place(
+    const SampleMeta& meta, Arrival arrival, WallTime received, Buffer& payload, Buffer& out) {
+    constexpr std::size_t smallest = 512U << 10U;  // smaller frames share a write
+    const std::size_t end = out.size() + sample_frame_size(sample_flags(meta), payload.size());
+    if (payload.size() < smallest || end > payload.capacity())
+        return encode_sample(meta, arrival, received, payload, out);
+    encode_sample_front(meta, arrival, received, payload, out);
+    payload.insert(payload.begin(), out.begin(), out.end());
+    payload.resize(end);
+    out = std::exchange(payload, {});
+}
+
 bool decode_sample(std::uint8_t flags, ByteView body, SampleFrame& frame) {
     const std::size_t fields = sample_fixed_size + optional_size(flags);
     if (body.size() < fields) return false;

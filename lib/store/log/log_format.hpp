@@ -179,7 +179,11 @@ struct SampleFrame {
 }
 void encode_sample(
     const SampleMeta& meta, Arrival arrival, WallTime received, ByteView payload, Buffer& out);
-// The same without the payload's bytes and the padding, which the caller writes behind it.
+// The same, but `out` takes over the memory of a large payload that has room for the rest.
+void encode_sample_in_place(
+    const SampleMeta& meta, Arrival arrival, WallTime received, Buffer& payload, Buffer& out);
+// As encode_sample(), without the payload's bytes and the padding, which the caller writes behind
+// it.
 void encode_sample_front(
     const SampleMeta& meta, Arrival arrival, WallTime received, ByteView payload, Buffer& out);
 // False when the body is too short for what the flags announce, or a number is not one.

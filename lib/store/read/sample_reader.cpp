@@ -1,5 +1,7 @@
 #include "store/read/sample_reader.hpp"
 
+#include "base/large_buffer.hpp"
+
 namespace durability::store {
 
 // A frame to be read, and the place of its sample in the answer.
@@ -323,7 +325,7 @@ void SampleReader::read_frames(Group& group,
             ++end;
         }
         const std::uint64_t from = wanted[begin].begin();
-        Buffer& buffer = buffers.emplace_back(wanted[end - 1].end() - from);
+        Buffer& buffer = buffers.emplace_back(zeroed_buffer(wanted[end - 1].end() - from));
         const Status opened = segment.file.exists() ? segments_.open(segment) : Status{};
         const auto got = opened ? segment.file.read(from, buffer) : tl::unexpected(opened.error());
         for (; begin < end; ++begin) {

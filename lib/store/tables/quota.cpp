@@ -54,7 +54,7 @@ std::string_view Quota::exceeded_limit_after_move(const Group& group) {
 
 bool Quota::reserve_space(const Group& group, std::uint64_t size) {
     std::uint64_t& room = budget_[group.place()];
-    if (size > room) poll(group.place());
+    if (size > room) poll(group.place(), size);
     if (size > room) evict_versions(group.place(), size);
     if (size > room) return false;
     room -= size;
@@ -65,7 +65,7 @@ void Quota::evict_versions(StorageKind storage, std::uint64_t size) {
     if (versions_.bytes(storage) == 0) return;
     const std::uint64_t excess = excess_over_reserve(storage, size);
     if (can_free(storage, excess) && versions_.give_way(storage, excess, reserve_names[storage]))
-        poll(storage);
+        poll(storage, size);
 }
 
 std::uint64_t Quota::versions_in_reserve(StorageKind storage) const {
@@ -169,12 +169,13 @@ Error Quota::no_space_error(const Group& group) const {
                         options_.limits.reserve_disk)};
 }
 
-void Quota::poll(StorageKind storage) {
+void Quota::poll(StorageKind storage, std::uint64_t wanted) {
     // Others write to the file system too, so the answer is good for a part of it only; at least
-    // for the largest sample, where there is space for it.
-    constexpr std::uint64_t least = 16U << 20U;
+    // for the wanted bytes, where there is space for them.
+    const std::uint64_t part =
+        std::clamp<std::uint64_t>(2 * options_.limits.sample_size, 16U << 20U, 128U << 20U);
     const std::uint64_t free = free_space(storage);
-    budget_[storage] = std::min(free, std::max(least, 2 * options_.limits.sample_size));
+    budget_[storage] = std::min(free, std::max(part, wanted));
     // The rest is for samples that replace others: these go when the new ones are there.
     quota_[storage] = free / 3 * 2 + reusable_bytes(storage) / 3 * 2;
 }
@@ -264,7 +265,7 @@ bool Quota::fits_in_memory(const Cost& cost) {
                fits_below(quota_.memory, segments_.usage().memory.live, cost);
     };
     if (has_room()) return true;
-    poll(StorageKind::memory);
+    poll(StorageKind::memory, cost.written);
     if (cost.written > budget_.memory &&
         fits_below(quota_.memory, segments_.usage().memory.live, cost))
         evict_versions(StorageKind::memory, cost.written);

@@ -60,7 +60,7 @@ class Quota {
     void bound_versions();
     [[nodiscard]] Error no_space_error(const Group& group) const;
     // Asks the file system how much is free.
-    void poll(StorageKind storage);
+    void poll(StorageKind storage, std::uint64_t wanted = 0);
     // Without the reserve.
     [[nodiscard]] std::uint64_t free_space(StorageKind storage) const;
     // Nothing if the file system does not say how much is free.

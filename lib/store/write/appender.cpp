@@ -391,7 +391,11 @@ void Appender::write_sample(Group& group, LogId id, Incoming& sample) {
         group, history.index, sample.contract(group), {&sample.indexed, key}, evictor_.pending());
 
     const WallTime received = sample.entry->received;
-    encode_sample(sample.meta, arrivals_.take(), received, sample.entry->payload, frames);
+    if (Buffer* const owner = sample.entry->owner) {
+        encode_sample_in_place(sample.meta, arrivals_.take(), received, *owner, frames);
+    } else {
+        encode_sample(sample.meta, arrivals_.take(), received, sample.entry->payload, frames);
+    }
     reporter_.advance_to(received);
     history.note_received(sample.indexed.arrival, received, group.meta.contract.max_age);
     if (sample.meta.lifecycle != Lifecycle::data && key != nullptr) {

@@ -5,6 +5,7 @@
 #include "support/keystore.hpp"
 
 #include <csignal>
+#include <cstdlib>
 
 namespace durability::interop::client_wire {
 
@@ -76,6 +77,30 @@ TEST_CASE("the wait for the history says when the daemon is too old") {
     const auto old =
         world.subscriber(Vendor::fastdds, {"--property", "durabilityd.role=replay", "--stay"});
     CHECK(Client(world, vendor, "reader").ask("history 60000") == "unsupported");
+}
+
+// upgrade/roll_back.sh runs this one.
+TEST_CASE("the headers and a new daemon work beside a daemon of an older release",
+          "[.older_release]") {
+    const char* const folder =
+        std::getenv("DURABILITYD_OLDER_RELEASE");  // NOLINT(concurrency-mt-unsafe)
+    REQUIRE(folder != nullptr);
+    const Vendor vendor = GENERATE(from_range(both_vendors));
+    CAPTURE(name(vendor));
+    World old(table_rule());
+    World fresh(old.domain(), table_rule(), "");
+    old.start_daemon_with({"sh", "-c", R"(shift; exec "$0/durabilityd" "$@")", folder});
+    old.start_daemon();
+    CHECK(Client(old, vendor, "reader").ask("history 60000") == "unsupported");
+    fresh.start_daemon();
+    Client writer(old, vendor, "writer durable");
+    writer.await_matches(2);
+    REQUIRE(writer.store(1) == "ok");
+    CHECK(test::wait_until([&] { return kept_samples(old, "Table") == 1; }, patience));
+    writer.end();
+    CHECK(Client(old, vendor, "reader").history() == 1);
+    CHECK_THAT(run_tool(fresh, {"sync", "--timeout", "1s"}), Catch::Contains("is too old"));
+    CHECK_THAT(old.daemon().output(), !Catch::Contains("MalformedMessage"));
 }
 
 TEST_CASE("samples are stored while a crashed reader is still matched") {
@@ -206,6 +231,10 @@ TEST_CASE("sync waits until the other daemon has caught up") {
     CHECK_THAT(run_tool(first, {"status"}), Contains("has caught up"));
     CHECK_THAT(ask_daemon(second, {"status"}), Contains("\"caught_up\""));
     CHECK_THAT(run_tool(first, {"sync", "2", "--timeout", "1s"}), Contains("of 2 other daemons"));
+    CHECK_THAT(run_tool(first, {"purge", "Table", "--dry-run"}), Contains("may have copies"));
+    second.configure("  - { topic: Table, serve: never }\n", "");
+    INFO(run_tool(second, {"reload"}));
+    CHECK_THAT(run_tool(first, {"sync", "--timeout", "60s"}), Contains("does not keep Table"));
     second.kill_daemon();
     CHECK_THAT(run_tool(first, {"sync", "--timeout", "1s"}), Contains("0 of 1 other daemon"));
     CHECK_THAT(run_tool_until(first, {"status"}, {"does not answer"}), Contains("does not answer"));

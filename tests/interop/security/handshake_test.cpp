@@ -48,7 +48,7 @@ TEST_CASE("a secured Fast DDS node works with the maxMessageSize of the manual")
     const Node node{Vendor::fastdds, GENERATE(lower_enclave, higher_enclave)};
     SecuredWorld world;
     world.start_daemon();
-    world.record({node}, 3, {"--max-message-size", "8000"});
+    world.record({node}, 3, {"--max-message-size", "8000", "--sizes", "100,1100000,100"});
     const auto reader = world.reader(
         node, node.topic(), {"--max-message-size", "8000", "--expect", "3", "--quiet"});
     CHECK(flaws(*reader, 3) == "");

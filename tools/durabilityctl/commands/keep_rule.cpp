@@ -115,7 +115,7 @@ std::string rule_text(const TopicSelector& topic,
 
 std::optional<std::string> read_rule_file(const std::filesystem::path& file) {
     constexpr std::size_t largest_rule_file = 1U << 20U;
-    auto text = read_regular(file.string(), largest_rule_file);
+    auto text = read_whole_file(file.string(), largest_rule_file);
     return text ? std::optional(*std::move(text)) : std::nullopt;
 }
 

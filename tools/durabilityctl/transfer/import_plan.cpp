@@ -91,7 +91,7 @@ state::RecordingOptions recording_options(const Arguments& arguments,
     const LoaderChoice choice = callers_map_loader();
     options.map_loader = choice.loader;
     options.map_loader_reason = choice.reason;
-    options.largest_map_message = limits.sample_size;
+    options.largest_message = limits.sample_size;
     // A map has no topic of its own, so --topic names it.
     if (arguments.topics.size() == 1) {
         const std::string& typed = arguments.topics.front();

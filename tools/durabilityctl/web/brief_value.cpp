@@ -79,6 +79,12 @@ void BriefValue::end_elements() {
     yaml_.put(is_cut ? fmt::format("[{}, ...]  # {} elements", text, count) : "[" + text + "]");
 }
 
+bool BriefValue::skips_numbers(std::size_t count) {
+    if (!line_ || line_->count < most_numbers) return false;
+    line_->count += count;
+    return true;
+}
+
 void BriefValue::scalar(const types::Scalar& value) {
     const auto* text = std::get_if<std::string_view>(&value);
     if (text != nullptr) break_line();

@@ -23,6 +23,7 @@ class BriefValue final : public types::ValueSink {
     void begin_elements() override { begin(true); }
     void end_elements() override;
     void scalar(const types::Scalar& value) override;
+    bool skips_numbers(std::size_t count) override;
 
   private:
     // A list or structure in which only numbers were seen so far.

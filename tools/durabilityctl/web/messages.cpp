@@ -37,6 +37,22 @@ PageJson grid_json(const GridPicture& picture) {
     return {{"width", picture.width}, {"height", picture.height}, {"cells", picture.cells}};
 }
 
+// The newest map among the messages of one version.
+struct NewestMap {
+    Arrival arrival{0};
+    GridPicture picture{};
+    decltype(TopicVersion::extent) extent{};
+
+    // Returns the message's picture, which is empty unless it is a map.
+    GridPicture add(const state::VisitedSample& one) {
+        const auto grid = grid_in(one);
+        if (!grid) return {};
+        GridPicture drawn = picture_of(*grid);
+        if (one.sample.arrival >= arrival) *this = {one.sample.arrival, drawn, extent_of(*grid)};
+        return grid->cells.empty() ? GridPicture{} : drawn;
+    }
+};
+
 class MessagesView {
   public:
     MessagesView(state::StateSource& source,
@@ -79,8 +95,7 @@ class MessagesView {
             });
     }
 
-    static PageJson message_json(const state::VisitedSample& one,
-                                 const state::MessageReader& reader) {
+    PageJson message_json(const state::VisitedSample& one, const state::MessageReader& reader) {
         PageJson json;
         json["publisher"] = to_string(one.writer.guid);
         json["received_ms"] = time_json(one.sample.received);
@@ -92,8 +107,8 @@ class MessagesView {
         json["problem"] = reader.read(one.sample.payload, 0, value);
         if (text.size() >= longest_message) text += "...\n";
         json["text"] = valid_utf8(text);
-        if (const auto grid = grid_in(one); grid && !grid->cells.empty())
-            json["grid"] = grid_json(picture_of(*grid));
+        if (const GridPicture picture = current_.add(one); !picture.cells.empty())
+            json["grid"] = grid_json(picture);
         return json;
     }
 
@@ -128,16 +143,15 @@ class MessagesView {
             json["command"] =
                 valid_utf8(fmt::format("{} {}", command_for("rollback", topic_), version.number));
         if (version.is_in_memory) json["keep"] = valid_utf8(command_for("keep", topic_));
-        Arrival newest = 0;
-        const auto walked = walk(version.number, 1, [&](const auto& one, const auto& /*reader*/) {
-            const auto grid = grid_in(one);
-            if (!grid || one.sample.arrival < newest) return;
-            newest = one.sample.arrival;
-            picture = picture_of(*grid);
-            version.extent = extent_of(*grid);
-        });
+        NewestMap map = version.number == 0 ? current_ : NewestMap{};
+        if (version.number != 0) {
+            const auto walked = walk(
+                version.number, 1, [&](const auto& one, const auto& /*reader*/) { map.add(one); });
+            if (!walked) json["marks"] = printable(walked.error().text(), 400);
+        }
+        picture = std::move(map.picture);
+        if (map.extent) version.extent = map.extent;
         json["measures"] = measures_text(version);
-        if (!walked) json["marks"] = printable(walked.error().text(), 400);
         return json;
     }
 
@@ -147,6 +161,7 @@ class MessagesView {
     bool shows_protected_;
     std::vector<std::string> packages_{callers_packages()};
     std::string problem_;
+    NewestMap current_;
 };
 
 }  // namespace

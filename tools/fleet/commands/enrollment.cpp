@@ -99,7 +99,7 @@ MemberTemplates updated_templates(MemberTemplates known,
 Result<Identity> find_or_make_authority(const AuthorityFolder& folder) {
     auto authority = folder.read_authority();
     if (!authority && authority.error().code != Errc::not_found) return authority;
-    const auto trusted = read_regular(server_ca_file, largest_pem_file);
+    const auto trusted = read_whole_file(server_ca_file, largest_pem_file);
     if (trusted && (!authority || *trusted != authority->certificate)) {
         return fail(Errc::in_use,
                     fmt::format("the server trusts another authority; copy its ca.pem and ca.key "

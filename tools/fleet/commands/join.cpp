@@ -132,7 +132,7 @@ Status start_link(const Arguments& arguments, const Settings& settings) {
 Status join_fleet(const Arguments& arguments) {
     const std::string& source = arguments.operands.front();
     const std::string path = arguments.settings_file();
-    const auto text = read_regular(source, largest_pem_file);
+    const auto text = read_whole_file(source, largest_pem_file);
     const auto bundle = text ? parse_bundle(source, *text) : tl::unexpected(text.error());
     if (!bundle) return tl::unexpected(bundle.error());
     // The first reading names the bundle in its errors, and the second finds the TLS files.

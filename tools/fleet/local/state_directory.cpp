@@ -42,7 +42,7 @@ Status StateDirectory::lock() {
 
 Result<std::optional<Ledger>> StateDirectory::load() const {
     constexpr std::size_t largest_ledger = 16 * 1024 * 1024;
-    const auto text = read_regular(ledger_path(), largest_ledger);
+    const auto text = read_whole_file(ledger_path(), largest_ledger);
     if (!text && text.error().code == Errc::not_found) return std::optional<Ledger>();
     if (!text) return tl::unexpected(text.error());
     auto ledger = parse_ledger(*text);

@@ -29,7 +29,7 @@ Status check_credentials(const TlsFiles& files) {
     for (const auto& [path, text] : {std::pair{&files.ca, &credentials.ca},
                                      {&files.certificate, &credentials.certificate},
                                      {&files.key, &credentials.key}}) {
-        auto read = read_regular(*path, largest_pem_file);
+        auto read = read_whole_file(*path, largest_pem_file);
         if (!read) return fail(Errc::configuration, "tls: " + read.error().text());
         *text = *std::move(read);
     }

@@ -94,7 +94,7 @@ Result<std::set<std::string>> AuthorityFolder::read_members() const {
     constexpr std::size_t largest = 64 * 1024 * 1024;
     invariant(static_cast<bool>(lock_), "the folder is locked while it is read");
     std::set<std::string> names;
-    const auto text = read_regular(members_file, largest);
+    const auto text = read_whole_file(members_file, largest);
     if (!text && text.error().code == Errc::not_found) return names;
     if (!text) return tl::unexpected(text.error());
     std::istringstream lines(*text);
@@ -139,7 +139,7 @@ Status AuthorityFolder::write_revocations(const Revocations& revocations) const 
 
 Result<std::string> AuthorityFolder::read(const char* path) const {
     invariant(static_cast<bool>(lock_), "the folder is locked while it is read");
-    return read_regular(path, largest_pem_file);
+    return read_whole_file(path, largest_pem_file);
 }
 
 Status AuthorityFolder::write(const char* path, const std::string& text) const {

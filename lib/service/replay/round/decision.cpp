@@ -72,6 +72,8 @@ void decide(std::span<const store::ListedSample> page, Round& round, Decision& d
         } else {
             add_skipped(sample, verdict, round, decision);
         }
+        if (verdict == Verdict::owed || verdict == Verdict::live_writer)
+            decision.largest_payload = std::max(decision.largest_payload, sample.payload_size);
         decision.last_judged = sample.last_arrival();
         if (verdict == Verdict::owed || verdict == Verdict::missed || !input.is_resend_only)
             decision.counts[static_cast<std::size_t>(verdict)] += sample.run;

@@ -23,6 +23,7 @@ struct Decision {
     std::array<std::uint64_t, verdict_count> counts{};  // by Verdict, for `explain`
     std::uint64_t resent{0};           // of `owed`, the samples that the reader may have
     std::uint64_t promised_octets{0};  // the payloads of `promised`
+    std::uint32_t largest_payload{0};  // of `owed` and `promised`
     // The arrival before the first withheld sample of each writer that does not serve the reader.
     std::map<Guid, Arrival> withheld;
     // Only later arrivals can be newer than an owed sample and reach the reader before it.

@@ -1,0 +1,86 @@
+// Maps of hundreds of megabytes, with the packaged rules.
+#include "harness.hpp"
+
+#include <catch2/catch.hpp>
+
+namespace durability::interop::large_maps_test {
+namespace {
+
+using Catch::Contains;
+
+Words of_map(Words options) {
+    options.insert(options.end(),
+                   {"--topic",
+                    "rt/map",
+                    "--durability",
+                    "transient_local",
+                    "--history",
+                    "keep_last:1",
+                    "--timeout",
+                    "170"});
+    return options;
+}
+
+std::unique_ptr<test::Process> publish_map(const World& world, Vendor vendor, std::size_t size) {
+    auto publisher = world.publisher(
+        vendor, of_map({"--node", "map_server", "--count", "1", "--size", std::to_string(size)}));
+    REQUIRE(not_acknowledged(*publisher).empty());
+    return publisher;
+}
+
+void start_packaged(World& world) {
+    std::filesystem::create_directory(world.directory() / "conf.d");
+    std::filesystem::copy(packaged_rules(), world.directory() / "conf.d");
+    world.start_daemon();
+}
+
+// Crash cover cannot hold the map, so the operator follows the advice of the status.
+void keep_large_map(Vendor vendor, std::size_t size, std::string_view limits) {
+    CAPTURE(name(vendor));
+    World world("", limits);
+    start_packaged(world);
+    const auto publisher = publish_map(world, vendor, size);
+    CHECK_THAT(
+        run_tool_until(world, {"explain", "/map"}, {"is larger than"}),
+        Contains("larger than limits.total_bytes_memory") && Contains("durabilityctl keep /map"));
+    CHECK_THAT(world.daemon().output(), Contains("SampleRejected"));
+
+    CHECK_THAT(run_tool(world, {"keep", "/map"}), !Contains("is larger than"));
+    REQUIRE(test::wait_until([&] { return kept_samples(world, "rt/map") == 1; }, patience));
+    CHECK_THAT(run_tool(world, {"explain", "/map"}), !Contains("is larger than"));
+    meet(*publisher, Fate::ended);
+    world.stop_daemon();
+    CHECK_THAT(world.daemon().output(), !Contains("Stalled"));
+    world.start_daemon();
+    CHECK(flaws(*world.subscriber(vendor, of_map({"--expect", "1", "--quiet"})), 1).empty());
+}
+
+}  // namespace
+
+TEST_CASE("a map that is too large for crash cover is named, and recorded when it is kept",
+          "[cpu:50]") {
+    // Cyclone DDS needs more than 65,536 fragments for it.
+    keep_large_map(GENERATE(from_range(both_vendors)),
+                   90'000'000,
+                   "limits: { sample_size: 256MiB, total_bytes_memory: 32MiB }\n");
+}
+
+TEST_CASE("a map of 512 MiB is kept with the packaged settings", "[.][largest_map]") {
+    keep_large_map(GENERATE(from_range(both_vendors)), 512U << 20U, "");
+}
+
+TEST_CASE("a Fast DDS reader gets the right map if the daemon is killed while it sends") {
+    constexpr std::string_view rule = "  - { topic: /map, storage: disk }\n";
+    World world(rule, "replay: { max_rate: 1MiB }\n");
+    world.start_daemon();
+    meet(*publish_map(world, Vendor::cyclone, 20'000'000), Fate::ended);
+    const auto reader = world.subscriber(Vendor::fastdds, of_map({"--expect", "1", "--quiet"}));
+    REQUIRE_THAT(run_tool_until(world, {"readers", "--json"}, {R"("sent":1)"}),
+                 Contains(R"("acknowledged":0)"));
+    world.kill_daemon();
+    world.configure(rule, "");
+    world.start_daemon();
+    CHECK(flaws(*reader, 1).empty());
+}
+
+}  // namespace durability::interop::large_maps_test
