@@ -161,8 +161,7 @@ Lines late_join_cyclone(const Settings& settings) {
 Lines late_join_map(const Settings& settings, std::string_view row, double target) {
     const std::uint32_t size = settings.samples(16'000'000);
     return measure_all(
-        settings,
-        {{row, Vendor::cyclone, 1, size, target}, {row, Vendor::fastdds, 1, size, target}});
+        settings, {{row, Vendor::cyclone, 1, size, target}, {row, Vendor::fastdds, 1, size, 1.5}});
 }
 
 Lines late_join_over_tcp(const Settings& settings) {

@@ -44,6 +44,10 @@ const std::vector<Named<Lines>>& rows() {
                                                {"R8", small_table},
                                                {"R9", many_topics},
                                                {"R10", many_readers},
+                                               {"R11", memory_for_map},
+                                               {"R12", growth},
+                                               {"R13", status_pause},
+                                               {"R14", map_page},
                                                {"S1", ingest_secured},
                                                {"W1", wear}};
     return all;

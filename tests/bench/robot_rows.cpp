@@ -1,4 +1,4 @@
-// R1 to R3: a robot's map, with Ubuntu's default socket buffers and with packet loss.
+// R1 to R3 and R11: a robot's map, also with Ubuntu's default socket buffers and with packet loss.
 #include "numbers.hpp"
 #include "rows.hpp"
 #include "world.hpp"
@@ -91,6 +91,30 @@ Lines map_with_small_buffers(const Settings& settings) {
 Lines map_with_loss(const Settings& settings) {
     const RobotNetwork network(2);
     return late_join_map(settings, "R2", 3);
+}
+
+Lines memory_for_map(const Settings& settings) {
+    constexpr double target = 1.3;
+    const std::uint32_t size = settings.samples(160'000'000);
+    Lines lines;
+    for (const Vendor vendor : {Vendor::cyclone, Vendor::fastdds}) {
+        World world(settings.directory, {.history = "history: keep_last"});
+        world.start_daemon();
+        world.leave_history(vendor, 1, size);
+        const Reading reading = world.join_late(vendor, 1, 2);
+        if (settings.verbose)
+            say(fmt::format("  {}: served in {:.0f} ms", name(vendor), reading.last_ms));
+        const double peak = static_cast<double>(world.daemon().peak_resident_kib().value()) * 1024;
+        lines.push_back(
+            {"R11",
+             fmt::format("peak memory to record a map and serve two readers, {}", name(vendor)),
+             fmt::format("the map {:.0f} MB", size / 1e6),
+             fmt::format("{:.0f} MB, {:.2f} times", peak / 1e6, peak / size),
+             fmt::format("{:.2f}", size / peak),
+             fmt::format("{:.1f} times at most", target),
+             at_most(peak / size, target)});
+    }
+    return lines;
 }
 
 Lines live_map(const Settings& settings) {

@@ -35,7 +35,7 @@ namespace durability::bench {
 // The use of a processor when nothing is published.
 [[nodiscard]] Lines rest(const Settings& settings);
 // A 16 MB map to a late reader of each vendor: on the network as it is, with small socket buffers,
-// and with packet loss too.
+// and with packet loss too. `target` is for Cyclone DDS.
 [[nodiscard]] Lines late_join_map(const Settings& settings, std::string_view row, double target);
 [[nodiscard]] Lines map_with_small_buffers(const Settings& settings);
 [[nodiscard]] Lines map_with_loss(const Settings& settings);
@@ -54,5 +54,13 @@ namespace durability::bench {
 // The points of the curves that have a target: a late join to 2,000 topics, and 200 late readers.
 [[nodiscard]] Lines many_topics(const Settings& settings);
 [[nodiscard]] Lines many_readers(const Settings& settings);
+// The daemon's peak memory for a 160 MB map, against the map's size.
+[[nodiscard]] Lines memory_for_map(const Settings& settings);
+// The daemon's processor time for ten times as many topics, nodes and writers.
+[[nodiscard]] Lines growth(const Settings& settings);
+// The longest pause of the event loop during `status` with 2,000 topics, against the whole request.
+[[nodiscard]] Lines status_pause(const Settings& settings);
+// The web page of a 16 MB map with one pin, against `export --map` of both.
+[[nodiscard]] Lines map_page(const Settings& settings);
 
 }  // namespace durability::bench

@@ -1,0 +1,77 @@
+// R14: the web page of a large map with one pinned version.
+#include "numbers.hpp"
+#include "rows.hpp"
+#include "world.hpp"
+
+#include "support/places.hpp"
+
+#include <fmt/format.h>
+
+#include <cmath>
+#include <fstream>
+
+namespace durability::bench {
+namespace {
+
+std::unique_ptr<test::Process> start_tool(const World& world, Words words) {
+    words.insert(words.end(), {"--socket", (world.directory() / "run" / "control.sock").string()});
+    return world.start(test::program_path("durabilityctl"), words);
+}
+
+void import_map(const World& world, std::size_t side, std::size_t wall_spacing) {
+    std::string pixels(side * side, '\xfe');
+    for (std::size_t at = 0; at < pixels.size(); at += wall_spacing)
+        pixels[at] = 0;
+    std::ofstream(world.directory() / "site.pgm")
+        << fmt::format("P5\n{0} {0}\n255\n", side) << pixels;
+    const std::string yaml = (world.directory() / "site.yaml").string();
+    std::ofstream(yaml) << "{image: site.pgm, resolution: 0.05, origin: [0, 0, 0], negate: 0,\n"
+                           " occupied_thresh: 0.65, free_thresh: 0.196}\n";
+    need_end(*start_tool(world, {"import", yaml}));
+}
+
+template <class Work>
+double median_ms_of(const Settings& settings, Work work) {
+    std::vector<double> times;
+    for (std::size_t run = 0; run < settings.runs; ++run) {
+        const auto started = Clock::now();
+        work();
+        times.push_back(std::chrono::duration<double, std::milli>(Clock::now() - started).count());
+    }
+    return median(times);
+}
+
+}  // namespace
+
+Lines map_page(const Settings& settings) {
+    const auto side = static_cast<std::size_t>(std::sqrt(settings.samples(16'000'000)));
+    World world(settings.directory, {.history = "history: keep_last"});
+    world.start_daemon();
+    import_map(world, side, 97);
+    need_end(*start_tool(world, {"pin", "/map"}));
+    import_map(world, side, 89);
+    const auto web = start_tool(world, {"web", "--listen", "127.0.0.1:7480"});
+    need_line(*web, "http://");
+
+    const std::string name = (world.directory() / "exported").string();
+    const double exported = median_ms_of(settings, [&] {
+        need_end(*start_tool(world, {"export", "--map", name, "--force"}));
+        need_end(*start_tool(
+            world, {"export", "--map", name, "--force", "--topic", "/map", "--version", "1"}));
+    });
+    const std::string get = fmt::format(
+        R"(exec 3<>/dev/tcp/127.0.0.1/7480; printf 'GET /api/messages?{}/rt/map HTTP/1.0\r\nHost: localhost\r\n\r\n' >&3; grep -c 'Version 1' <&3)",
+        world.domain());
+    const double shown = median_ms_of(settings, [&] {
+        need_end(*world.start("bash", {"-c", get}));
+    });
+    return {{"R14",
+             fmt::format("the page of a map of {0} x {0} cells with one pin", side),
+             fmt::format("export --map of both {:.0f} ms", exported),
+             fmt::format("{:.0f} ms", shown),
+             fmt::format("{:.2f}", exported / shown),
+             "no longer",
+             at_most(shown, exported)}};
+}
+
+}  // namespace durability::bench
