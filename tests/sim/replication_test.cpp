@@ -332,6 +332,7 @@ TEST_CASE("replication: a loss that no daemon can fill is reported, also by a ne
     }
     world.restore(talker, 0);
     world.restore(talker, 1);
+    world.write(writer);  // its HEARTBEAT shows the loss; a GAP would raise no SampleLost
     world.run(20s);
     CHECK(world.daemon(0).events_of(EventKind::SampleLost) == (is_filled ? 0 : 1));
     world.end_application(talker, Ending::farewell);
