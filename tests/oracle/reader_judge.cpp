@@ -484,7 +484,8 @@ class ReaderJudge {
         const std::vector<Operation>& all = model_.scenario.operations;
         for (std::size_t later = operation + 1; later < all.size(); ++later) {
             if (all[later].change == Change::unregister && all[later].key == all[operation].key &&
-                all[later].writer == all[operation].writer && model_.received(later) == never)
+                model_.holders_of(operation).contains(all[later].writer) &&
+                model_.received(later) == never)
                 return model_.record_of_writer(later).life.to > record_.started;
         }
         return false;

@@ -296,21 +296,11 @@ void Delivery::save_progress() {
     progress_.save(key_);
 }
 
-// The probes would not have shown yet that the link to a reader has just failed.
-void Delivery::on_stop(MonoTime now) {
-    const Arrival reached = progress_.arrival_at(now - 2 * Timing::unreachable);
-    for (const auto& [guid, reader] : readers_) {
-        if (decider_for(group_, reader).has_windows() && is_present(reader) &&
-            !reader.location.is_on_this_machine() && reached < progress_.arrival_at(now))
-            progress_.of(key_, guid).add_unconfirmed({{guid, reached}});
-    }
-    save_progress();
-}
-
 void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
     const LateReader& late = readers_.at(reader);
     if (!is_present(late)) return progress_.save(key_);  // for limits.lost_processes
     note_progress(late);
+    progress_.of(key_, reader).unconfirmed.erase(reader);  // this run has seen the outage itself
     // Writers had no time to repair the last samples. The record has the open windows.
     const Arrival last = progress_.arrival_at(last_heard);
     if (!group_.policy.is_cover())
@@ -362,8 +352,13 @@ void Delivery::on_writer_ended(const EndedWriter& ended, MonoTime now) {
 
 void Delivery::on_writer_unconfined(const Guid& source, MonoTime now) {
     for (auto& [guid, reader] : readers_) {
-        if (reader.wants_history() && !reader.location.is_local)
-            reader.settling.on_writer_unconfined(scope(reader, now), source);
+        if (!reader.wants_history() || reader.location.is_local) continue;
+        reader.settling.on_writer_unconfined(scope(reader, now), source);
+        // The source's values may outdate the operations that the round has deferred.
+        if (reader.state != State::monitoring || reader.decision.deferred.empty()) continue;
+        reader.orphaned = {};
+        enter(reader, State::waiting, resend_after_move);
+        begin_waiting(reader, now);
     }
 }
 

@@ -74,6 +74,11 @@ void add_writers(const ReaderScope& scope, const ServedGroup& group, RoundInput&
             state.heard_after = has_heard_all ? 0 : scope.progress.arrival_at(reader.present_since);
             input.reader.has_other_input = true;
         }
+        // The daemon that was to serve the reader may have done so before it failed.
+        if (reader.left_to != unknown_prefix && input.rule.drops_older()) {
+            state.heard_after = 0;
+            input.reader.has_other_input = true;
+        }
         input.writers[source] = state;
     }
 }

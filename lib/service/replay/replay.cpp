@@ -227,9 +227,9 @@ void Replay::on_record_saved(const store::RecordSaved& saved, Now now) {
     }
 }
 
-void Replay::on_stop(MonoTime now) {
+void Replay::on_stop() {
     for (const auto& [key, delivery] : deliveries_.all())
-        deliveries_.find(key)->on_stop(now);
+        deliveries_.find(key)->save_progress();
 }
 
 // --- time

@@ -10,6 +10,8 @@
 namespace durability::service {
 namespace {
 
+constexpr Duration reached_interval = std::chrono::seconds{10};
+
 // Whether an outage of the reader's link hides from the daemon what the writer sends the reader.
 bool is_beside_remote_reader(const ReaderScope& scope, const Pair& pair) {
     return scope.decider().has_windows() && !scope.reader.location.is_on_this_machine() &&
@@ -39,6 +41,7 @@ void Settling::gather_evidence(const ReaderScope& scope, const Guid& writer, Mon
 void Settling::start(const ReaderScope& scope, const GuidPrefix& process) {
     const LateReader& reader = scope.reader;
     end_round();  // of another group, from which this object may be a copy
+    reached_ = scope.progress.arrival_at(scope.now);
     Reordering& order = doubts_.order;
     for (const ServedGroup* group : scope.competing_groups()) {
         const Covered* const record =
@@ -78,6 +81,8 @@ Covered::Unconfirmed Settling::unconfirmed(const ReaderScope& scope) const {
     if (!scope.decider().has_windows()) return sources;
     const auto note = std::bind_front(note_unconfirmed, std::ref(sources));
     if (silent_since_ != MonoTime::max()) note(Guid{}, scope.progress.arrival_at(silent_since_));
+    // The daemon may go down before its probes show that the reader's link has failed.
+    if (!scope.reader.location.is_on_this_machine()) note(scope.reader.data.guid, reached_);
     // An older outage of the reader is known by now.
     for (const auto& [source, heard] : ended_)
         note(source, scope.progress.arrival_at(scope.now - 2 * Timing::unreachable));
@@ -188,7 +193,12 @@ bool Settling::on_reader_answered(const ReaderScope& scope, std::optional<Outage
     }
     if (!outage) {
         unheard_.on_no_outage();
-        return !ended.empty() || !unchecked_.empty();
+        const bool is_due = scope.now >= after(reached_at_, reached_interval);
+        if (is_due) {
+            reached_at_ = scope.now;
+            reached_ = scope.progress.arrival_at(scope.now - Timing::probe_answer);
+        }
+        return is_due || !ended.empty() || !unchecked_.empty();
     }
     if (outage->silence >= Reachability::Silence::link_failure) open_outage_windows(scope, *outage);
     ask_cut_off_writers(scope, *outage);

@@ -122,6 +122,9 @@ class Settling {
     std::set<std::uint64_t> replayed_;  // see Reordering
     MonoTime silent_since_{MonoTime::max()};
     bool has_record_{false};
+    // The reader was reachable for the arrivals up to this one. It lags, to spare the disk.
+    Arrival reached_{0};
+    MonoTime reached_at_{MonoTime::min()};
     std::set<Guid> unsettled_;  // by the last run, until their writers are found
     ShortOutages short_outages_;
     UnheardWriters unheard_;
