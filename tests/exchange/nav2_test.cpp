@@ -56,6 +56,10 @@ Cells cells_of(const Row& row, const MapServer& server) {
 
 struct MapRobot : Robot {
     MapRobot() { start(); }
+    explicit MapRobot(const std::string& config) {
+        folder.write("durabilityd.yaml", config);
+        start();
+    }
 
     [[nodiscard]] std::string yaml_for(const std::string& image, const MapServer& map = {}) const {
         return folder.write(
@@ -212,7 +216,7 @@ TEST_CASE("the installed map server decides where ROS_DISTRO does not", "[nav2]"
 }
 
 TEST_CASE("an oversized image is refused by its header", "[nav2]") {
-    const MapRobot robot;
+    const MapRobot robot("limits: {sample_size: 64MiB}\ntopics: [{topic: '/*', storage: disk}]\n");
     // The files have no pixels, so reading those would report damage.
     const auto refusal = [&](const std::string& header) {
         robot.folder.write("in/floor", header);
