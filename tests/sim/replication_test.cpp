@@ -292,6 +292,54 @@ TEST_CASE("replication: after a failover, a reader is answered when the standby 
     CHECK(world.run_until([&] { return world.is_answered(listener); }, 10s));
 }
 
+TEST_CASE("replication: a restarted daemon answers beside a standby that has only newer values") {
+    const EndpointChoice table{.depth = 1, .keyed = true, .applies_depth = true};
+    Servers world;
+    world.config.default_contract = {};
+    world.start_daemon();
+    Application& primary = world.start_application(vendor::eprosima);
+    world.change(primary, world.matched_writer(primary, exclusive(table, 20)), {1});
+    world.run(4s);
+    world.end_application(primary, Ending::farewell);
+    Application& standby = world.start_application(vendor::eprosima);
+    ModelWriter& writer = world.matched_writer(standby, exclusive(table, 10));
+    for (const std::uint8_t key : GENERATE(Buffer{2, 2}, Buffer{3, 2, 2}))
+        world.change(standby, writer, {key});
+    world.run(4s);
+    world.end_daemon(Ending::stopped);
+    world.start_daemon();
+    world.run(10s);
+    Application& listener = world.start_application(vendor::eprosima);
+    world.create_reader(listener, exclusive({.keyed = true, .user_data = asking.user_data}, 0));
+    CHECK(world.run_until([&] { return world.is_answered(listener); }, 10s));
+}
+
+TEST_CASE("replication: a Fast DDS reader is answered after the last repeat of a dispose") {
+    const EndpointChoice table{.depth = 1, .keyed = true, .applies_depth = true};
+    EndpointChoice other = table;
+    other.durability = GENERATE(DurabilityKind::transient_local, DurabilityKind::persistent);
+    Servers world;
+    world.config.default_contract = {};
+    world.start_daemon();
+    Application& live = world.start_application(vendor::eprosima);
+    world.change(live, world.matched_writer(live, table), {1});
+    Application& ended = world.start_application(vendor::eprosima);
+    ModelWriter& disposer = world.matched_writer(ended, other);
+    world.change(ended, disposer, {1});
+    world.change(ended, disposer, {1, Lifecycle::dispose});
+    world.run(4s);
+    world.end_application(ended, Ending::farewell);
+    Application& listener = world.start_application(vendor::eprosima);
+    const AppReader& reader =
+        world.create_reader(listener, {.keyed = true, .user_data = asking.user_data});
+    REQUIRE(world.run_until([&] { return world.is_answered(listener); }, 10s));
+    REQUIRE_FALSE(reader.received.empty());
+    CHECK(reader.received.back().lifecycle == Lifecycle::dispose);
+    const std::size_t at_answer = reader.received.size();
+    world.run(20s);
+    CHECK(reader.received.size() == at_answer);
+}
+
 TEST_CASE(
     "replication: a sample that waits for its publisher after a reboot is copied, and waits") {
     Servers world;

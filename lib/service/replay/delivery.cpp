@@ -241,6 +241,9 @@ HistoryAnswer Delivery::answer_for(const Guid& reader) const {
     const bool evicts = late.data.vendor != vendor::eprosima && !late.is_daemon() &&
                         late.data.qos.history.kind == HistoryKind::keep_last;
     if (evicts && late.settling.awaits_older_values(group_.authors)) return HistoryAnswer::pending;
+    // Fast DDS drops the dispose of an unknown instance, so an older value would make it alive.
+    if (late.data.vendor == vendor::eprosima && late.settling.awaits_disposed_values())
+        return HistoryAnswer::pending;
     // The newest values may still have to be repeated.
     const bool is_final = late.state == State::done && late.settling.doubts().order.sent.empty();
     return is_final ? HistoryAnswer::complete : HistoryAnswer::pending;

@@ -299,7 +299,7 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
     reader.has_decided = true;
     if (reader.asked && reader.asked->phase == RequestProgress::Phase::in_round) {
         reader.asked->is_unable = is_unable(reader);
-        reader.asked->note_contested(reader.round.contested().arrivals(), now.mono);
+        reader.asked->note_contested(reader.round.contested(), now.mono);
     }
     reader.withheld.merge(decision.withheld);
     const bool is_large = decision.promised_octets > small_history;

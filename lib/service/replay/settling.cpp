@@ -274,6 +274,7 @@ void Settling::on_sent(const LateReader& sender,
     const RoundInput& input = round.input();
     Reordering& order = doubts_.order;
     if (sender.may_get_dispose && round.is_write_dispose(value)) disposed_.insert(value.id.writer);
+    if (round.value_of(value).is_dispose) disposers_.insert(value.id.writer);
     if (order.sent.empty()) order.samples_taken = input.samples_taken;
     // A history is sent although the reader may have newer values already.
     if (is_outdated || (!input.rule.drops_older() && input.reader.has_other_input))
@@ -445,6 +446,7 @@ void Settling::drop_obsolete(const ReaderScope& scope) {
     const std::set<Guid>& authors = scope.group.authors;
     std::erase_if(doubts_.lacks, [&](const auto& one) { return !authors.contains(one.first); });
     if (scope.reader.state != LateReader::State::done) return;
+    if (!disposers_.empty() && is_settled()) disposers_.clear();
     // The crashed run of a restarted writer stays until its lease ends, or each round would wait
     // for it.
     std::erase_if(pairs_, [&](const auto& one) {

@@ -80,6 +80,10 @@ class Settling {
     [[nodiscard]] bool has_open_window() const;
     // Whether the history of a live writer may still follow the values of those sources, or has.
     [[nodiscard]] bool awaits_older_values(const std::set<Guid>& sources) const;
+    // Likewise for the disposes that the daemon has sent.
+    [[nodiscard]] bool awaits_disposed_values() const {
+        return !disposers_.empty() && awaits_older_values(disposers_);
+    }
     // Whether no window is open and no doubt is left.
     [[nodiscard]] bool is_settled() const { return doubts_.empty() && !has_open_window(); }
     // For the status: what the reader may lack although no doubt was raised. Empty: nothing.
@@ -115,7 +119,8 @@ class Settling {
     std::vector<DeliveryAction> probes_;
     std::map<std::string, Guid> frames_;
     std::map<Guid, Arrival> autodisposing_;  // see Covered
-    std::set<Guid> disposed_;  // of these, the ones whose values were sent as write-disposes
+    std::set<Guid> disposed_;   // of these, the ones whose values were sent as write-disposes
+    std::set<Guid> disposers_;  // the sources whose disposes were sent since all was settled
     // The writers that the last order check did not know, or of which it lacked samples.
     std::set<Guid> unchecked_;
     MonoTime served_{MonoTime::min()};  // when the reader last acknowledged values of the daemon

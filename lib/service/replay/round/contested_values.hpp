@@ -7,41 +7,59 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <map>
 
 namespace durability::service {
 
 class ContestedValues {
   public:
-    // For each value of the round's group, in arrival order. See store::SamplesListed::overwritten.
-    void survey(const store::ListedSample& sample,
-                const RoundInput& input,
-                const std::map<Guid, store::ReplacedInstances>& overwritten) {
+    // Whether the source's writer holds a value of the instance that the store has replaced.
+    using Eviction = std::function<bool(const Guid& source, std::uint64_t instance)>;
+
+    // For each value of the round's group, in arrival order.
+    void survey(const store::ListedSample& sample, const RoundInput& input) {
         newest_.erase(sample.instance);
         const WriterShare* const own = input.share(sample.id.writer);
+        if (own != nullptr && sample.id.number <= own->held.first)
+            holds_from_[sample.id.writer] = sample.arrival;
         if (own != nullptr && own->is_sent && own->held.contains(sample.id.number)) return;
-        // A writer without a history still sends what some other reader has not acknowledged.
-        const auto sends_older = [&](const auto& entry) {
-            const WriterShare* const share = input.share(entry.first);
-            return share != nullptr && share != own && share->outranks_daemon &&
-                   !share->held.empty() && entry.second.may_contain(sample.instance);
-        };
         if (input.reader.contested.contains(sample.arrival) ||
-            (sample.arrival <= input.reader.contestable_through &&
-             std::ranges::any_of(overwritten, sends_older)))
-            newest_[sample.instance] = sample.arrival;
+            sample.arrival <= input.reader.contestable_through)
+            newest_[sample.instance] = {sample.id.writer, sample.arrival};
     }
 
-    [[nodiscard]] ArrivalSet arrivals() const {
+    // After the survey. A restarted daemon knows only which values may be evicted.
+    [[nodiscard]] ArrivalSet arrivals(const RoundInput& input,
+                                      const Eviction& is_evicted,
+                                      const Eviction& may_be_evicted) const {
         std::vector<ArrivalRange> ranges;
-        ranges.reserve(newest_.size());
-        for (const auto& [instance, arrival] : newest_)
-            ranges.push_back({arrival, arrival});
+        for (const auto& newest : newest_) {
+            const Value& value = newest.second;
+            // A writer without a history still sends what some other reader has not acknowledged.
+            const auto sends_older = [&](const auto& entry) {
+                const auto& [source, share] = entry;
+                const auto oldest = holds_from_.find(source);
+                const bool holds_older =
+                    oldest == holds_from_.end() || oldest->second < value.arrival;
+                return source != value.source && share.outranks_daemon && !share.held.empty() &&
+                       (holds_older ? may_be_evicted : is_evicted)(source, newest.first);
+            };
+            if (input.reader.contested.contains(value.arrival) ||
+                std::ranges::any_of(input.shares, sends_older))
+                ranges.push_back({value.arrival, value.arrival});
+        }
         return ArrivalSet(std::move(ranges));
     }
 
   private:
-    std::map<std::uint64_t, Arrival> newest_;  // by instance
+    struct Value {
+        Guid source;
+        Arrival arrival{0};
+    };
+
+    std::map<std::uint64_t, Value> newest_;  // by instance
+    std::map<Guid, Arrival> holds_from_;     // by source: its writer holds no earlier arrival
 };
 
 }  // namespace durability::service

@@ -1,6 +1,7 @@
 #include "service/replay/round/round.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <limits>
 
 namespace durability::service {
@@ -20,8 +21,7 @@ void Round::survey(std::span<const store::ListedSample> page, bool is_own) {
                           input_.gaps.has_lost_values() || input_.has_contested_disposes();
     for (const store::ListedSample& sample : page) {
         count_stored(sample, is_own);
-        if (is_own && input_.is_requested && is_value(sample))
-            contested_.survey(sample, input_, overwritten_);
+        if (is_own && input_.is_requested && is_value(sample)) contested_.survey(sample, input_);
         const Guid& source = sample.id.writer;
         if (!compares || is_postponed(source)) continue;
         if (writer(source).autodisposes_after.value != 0 && sample.lifecycle == Lifecycle::data)
@@ -184,6 +184,12 @@ bool Round::may_be_evicted(const Guid& source, std::uint64_t instance) const {
     // A writer that holds nothing now may have sent the value before it dropped it.
     return is_overwritten &&
            (share->held.empty() || stored <= share->held.last.value - share->held.first.value);
+}
+
+ArrivalSet Round::contested() const {
+    return contested_.arrivals(input_,
+                               std::bind_front(&Round::is_evicted, this),
+                               std::bind_front(&Round::may_be_evicted, this));
 }
 
 bool Round::is_evicted(const Guid& source, std::uint64_t instance) const {

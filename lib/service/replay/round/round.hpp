@@ -45,7 +45,7 @@ class Round {
     // The writer's state by the input and the events since.
     [[nodiscard]] const WriterState& writer(const Guid& source) const;
     [[nodiscard]] const NewestValues& newest() const { return newest_; }
-    [[nodiscard]] const ContestedValues& contested() const { return contested_; }
+    [[nodiscard]] ArrivalSet contested() const;  // see ContestedValues
     [[nodiscard]] bool is_postponed(const Guid& source) const {
         return postponed_.contains(source);
     }
