@@ -239,7 +239,7 @@ void DomainService::end(Now now) {
         context_.store_blocked = false;
         context_.peer_sync = &PeerSync::none();
         turn(now);
-        replay_->on_stop();
+        replay_->on_stop(now.mono);
         ingest_->losses().save_details();
         servers_->goodbye(now.mono);
     }

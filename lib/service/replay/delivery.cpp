@@ -299,6 +299,20 @@ void Delivery::save_progress() {
     progress_.save(key_);
 }
 
+// The probes would not have shown yet that the link to a reader has just failed.
+void Delivery::on_stop(MonoTime now) {
+    const Arrival reached = progress_.arrival_at(now - 2 * Timing::unreachable);
+    for (const auto& [guid, reader] : readers_) {
+        if (!decider_for(group_, reader).has_windows() || !is_present(reader) ||
+            reader.location.is_on_this_machine())
+            continue;
+        Covered& record = progress_.of(key_, guid);
+        record.unconfirmed.erase(guid);  // the coarser bound for a crash
+        if (reached < progress_.arrival_at(now)) record.add_unconfirmed({{guid, reached}});
+    }
+    save_progress();
+}
+
 void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
     const LateReader& late = readers_.at(reader);
     if (!is_present(late)) return progress_.save(key_);  // for limits.lost_processes

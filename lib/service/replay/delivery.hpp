@@ -50,6 +50,7 @@ class Delivery {
     // Brings the reader's progress up to the time when it was last heard.
     void on_lease_expired(const Guid& reader, MonoTime last_heard);
     void save_progress();
+    void on_stop(MonoTime now);  // of the daemon
 
     // --- writers, of any group of the topic
     void on_writer_found(const SourceWriter& writer, MonoTime now);

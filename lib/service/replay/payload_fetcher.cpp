@@ -125,10 +125,6 @@ Arrival PayloadFetcher::last_in_order(const Delivery& delivery, const Guid& read
 void PayloadFetcher::sort(Wanted wanted) {
     const Delivery* delivery = deliveries_.find(wanted.replay_writer, wanted.reader);
     if (delivery == nullptr) return;
-    // A repeat that waited for another group's round might no longer be the newest value.
-    const ArrivalSet& repeats = delivery->readers().at(wanted.reader).decision.repeats;
-    if (std::ranges::all_of(wanted.arrivals, [&](Arrival one) { return repeats.contains(one); }))
-        return ready_.push_back(std::move(wanted));
     const HistoryOrder& order = context_.history_order;
     const HistoryOrder::Rank last = order.rank_of(last_in_order(*delivery, wanted.reader));
     const auto end = std::ranges::find_if(wanted.arrivals,

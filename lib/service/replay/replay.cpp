@@ -227,9 +227,9 @@ void Replay::on_record_saved(const store::RecordSaved& saved, Now now) {
     }
 }
 
-void Replay::on_stop() {
+void Replay::on_stop(MonoTime now) {
     for (const auto& [key, delivery] : deliveries_.all())
-        deliveries_.find(key)->save_progress();
+        deliveries_.find(key)->on_stop(now);
 }
 
 // --- time

@@ -73,7 +73,7 @@ class Replay {
     [[nodiscard]] MonoTime next_deadline() const;
     // The writers that ingest is to probe, after any call.
     [[nodiscard]] std::set<Guid> take_probes() { return std::exchange(probes_, {}); }
-    void on_stop();
+    void on_stop(MonoTime now);
 
     [[nodiscard]] const DeliveryTable& deliveries() const { return deliveries_; }
     [[nodiscard]] Reachability& reachability() { return reachability_; }
