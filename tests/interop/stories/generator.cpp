@@ -3,6 +3,7 @@
 // state.
 #include "story.hpp"
 
+#include <algorithm>
 #include <functional>
 #include <map>
 #include <random>
