@@ -226,6 +226,7 @@ TEST_CASE("an oversized image is refused by its header", "[nav2]") {
     const std::string png = png_of({{}}).substr(0, 16);
     CHECK_THAT(refusal("P5 8192 8192 255\n"),
                Contains("8192 x 8192") && Contains("limits.sample_size of 64MiB"));
+    CHECK_THAT(refusal("P5 23170 23170 255\n"), Contains("limits.sample_size of 64MiB"));
     CHECK_THAT(refusal(png + text_of({0, 0, 64, 0, 0, 0, 32, 0})),
                Contains("16384 x 8192") && Contains("limits.sample_size"));
     CHECK_THAT(refusal(png + text_of({0, 32, 0, 0, 0, 0, 32, 0})),

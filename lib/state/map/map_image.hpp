@@ -10,8 +10,8 @@
 
 namespace durability::state {
 
-// 16,384 by 16,384: a square of 819 m at 5 cm.
-inline constexpr std::uint64_t most_map_cells = std::uint64_t{1} << 28U;
+// A grid of 512 MiB: a square of 1,158 m at 5 cm.
+inline constexpr std::uint64_t most_map_cells = std::uint64_t{1} << 29U;
 
 // Each channel has 16 bits, as in the GraphicsMagick that map_server uses.
 struct Pixel {
