@@ -164,19 +164,23 @@ void LossTable::report_lost(const ServedGroup& group,
                             const SourceWriter& writer,
                             SequenceRange lost,
                             Now now) {
-    const auto [first, last] = lost;
-    const Event event = make_event(EventKind::SampleLost,
-                                   {{"topic", group.meta.key.topic},
-                                    {"writer", to_string(writer.data.guid)},
-                                    {"first", std::to_string(first.value)},
-                                    {"last", std::to_string(last.value)},
-                                    {"count", std::to_string(last.value - first.value + 1)}});
+    const LostSamples samples{writer.data.guid, lost, lost.last.value - lost.first.value + 1};
     const auto waiting = unreported_.find(group.meta.key);
-    if (waiting == unreported_.end()) {
-        context_.report(event, to_string(writer.source), now);
-    } else {
-        waiting->second.lost_samples.try_emplace(writer.source, event);
-    }
+    if (waiting == unreported_.end())
+        return context_.report(samples.event(group.meta.key.topic), to_string(writer.source), now);
+    const auto [known, is_new] = waiting->second.lost_samples.try_emplace(writer.source, samples);
+    if (is_new) return;
+    known->second.span.last = lost.last;
+    known->second.count += samples.count;
+}
+
+Event LossTable::LostSamples::event(const std::string& topic) const {
+    return make_event(EventKind::SampleLost,
+                      {{"topic", topic},
+                       {"writer", to_string(writer)},
+                       {"first", std::to_string(span.first.value)},
+                       {"last", std::to_string(span.last.value)},
+                       {"count", std::to_string(count)}});
 }
 
 void LossTable::report_unfilled(Now now) {
@@ -187,10 +191,15 @@ void LossTable::report_unfilled(Now now) {
         if (context_.peer_sync->is_fetching(
                 key.topic, std::min(now.mono, after(waiting.since, Timing::peer_silence))))
             return false;
-        for (const auto& [source, event] : waiting.lost_samples) {
-            if (concerns(key, source)) context_.report(event, to_string(source), now);
+        for (const auto& [source, samples] : waiting.lost_samples) {
+            if (concerns(key, source))
+                context_.report(samples.event(key.topic), to_string(source), now);
         }
         report(*loss, now);
+        // Another daemon may lack the samples that have waited here during its own fetch.
+        const ServedGroup* const group = context_.groups.find(key);
+        if (group != nullptr && group->policy.is_shared_with_daemons)
+            context_.peer_sync->announce_change(key.topic);
         return true;
     });
 }

@@ -76,9 +76,16 @@ class LossTable {
         LossRecord record;
         bool has_saved_keys{false};  // which a further loss makes wrong
     };
+    struct LostSamples {
+        Guid writer;
+        SequenceRange span;
+        std::int64_t count{0};  // not all numbers of `span` need be lost
+
+        [[nodiscard]] Event event(const std::string& topic) const;
+    };
     struct Unreported {
         MonoTime since;
-        std::map<Guid, Event> lost_samples{};  // the first SampleLost of each source
+        std::map<Guid, LostSamples> lost_samples{};  // by source
     };
     void insert(const ServedGroup& group, Loss loss, Now now);
     [[nodiscard]] bool follow_writer(const ServedGroup& group, const SampleId& id);

@@ -62,10 +62,10 @@ void PeerSession::on_message(SyncMessage message, MonoTime now) {
             fetch.on_reply(reply);
     }
     for (const SyncRequest& request : message.requests) {
-        unwanted_.erase(request.topic);
+        declined_topics_.erase(request.topic);
         if (std::ranges::count(request.channels, Guid{}, &SyncRequest::Channel::reader) > 0 &&
             !parts_.context.groups.of_topic(request.topic).empty())
-            unwanted_.insert(request.topic);
+            declined_topics_.insert(request.topic);
     }
     received_ = std::move(message);
 }
@@ -190,11 +190,12 @@ bool PeerSession::may_have_more(const discovery::EndpointData& reader, MonoTime 
            });
 }
 
-std::vector<std::string> PeerSession::unwanted_topics() const {
+std::vector<std::string> PeerSession::declined_topics() const {
     std::vector<std::string> topics;
-    std::ranges::copy_if(unwanted_, std::back_inserter(topics), [this](const std::string& topic) {
-        return !parts_.context.groups.of_topic(topic).empty();
-    });
+    std::ranges::copy_if(
+        declined_topics_, std::back_inserter(topics), [this](const std::string& topic) {
+            return !parts_.context.groups.of_topic(topic).empty();
+        });
     return topics;
 }
 

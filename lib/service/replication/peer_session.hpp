@@ -33,7 +33,7 @@ class PeerSession {
     [[nodiscard]] bool may_have_more(const discovery::EndpointData& reader, MonoTime time) const;
     [[nodiscard]] SyncState state(std::uint64_t own_last_change) const;
     // The stored topics of which the peer's rules do not keep everything.
-    [[nodiscard]] std::vector<std::string> unwanted_topics() const;
+    [[nodiscard]] std::vector<std::string> declined_topics() const;
 
   private:
     // Since when the topic's oldest unfinished fetch is due. max(): there is none.
@@ -62,7 +62,7 @@ class PeerSession {
     std::map<std::string, TopicFetch> fetches_;
     std::map<std::string, MonoTime> partial_;  // see TopicFetch; with the time of the next attempt
     std::map<std::string, std::set<EntityId>> declined_;  // likewise
-    std::set<std::string> unwanted_;
+    std::set<std::string> declined_topics_;
     std::map<std::uint64_t, Served> served_;  // by the peer's ticket
 };
 

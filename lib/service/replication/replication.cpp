@@ -143,7 +143,7 @@ std::vector<OtherDaemonStatus> Replication::status(MonoTime now) const {
         if (silence > Timing::peer_silence) state = SyncState::unreachable;
         daemons.push_back({said.host, to_string(peer), said.priority, state, silence});
         if (session != sessions_.end())
-            daemons.back().declined_topics = session->second.unwanted_topics();
+            daemons.back().declined_topics = session->second.declined_topics();
     }
     return daemons;
 }
