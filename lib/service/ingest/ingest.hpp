@@ -89,6 +89,7 @@ class Ingest {
     [[nodiscard]] const StreamWatch& streams() const { return streams_; }
     [[nodiscard]] GroupOpener& opener() { return opener_; }
     [[nodiscard]] ReaderTable& readers() { return readers_; }
+    [[nodiscard]] const SourceTable& sources() const { return publishers_.sources(); }
     [[nodiscard]] Recorder& recorder() { return recorder_; }
     [[nodiscard]] const Recorder& recorder() const { return recorder_; }
     [[nodiscard]] WriterTable& writers() { return writers_; }

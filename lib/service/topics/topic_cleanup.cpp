@@ -1,4 +1,5 @@
 // The part of TopicManager that removes absent writers, empty groups and unused endpoints.
+#include "discovery/peer_facts.hpp"
 #include "service/core/endpoint_names.hpp"
 #include "service/ingest/ingest.hpp"
 #include "service/replay/replay.hpp"
@@ -13,6 +14,21 @@
 #include <unordered_set>
 
 namespace durability::service {
+
+namespace {
+
+// A writer behind a failed link may return without the samples that were acknowledged. Only the
+// sequence numbers in its group show then that these were not missed.
+bool awaits_writer(const ServedGroup& group, const SourceTable& sources) {
+    return std::ranges::any_of(group.authors, [&](const Guid& source) {
+        const Publisher& publisher = sources.of(source);
+        return publisher.end == Publisher::End::crash && !publisher.location.is_on_this_machine() &&
+               discovery::forgets_acknowledged(discovery::vendor_of(source.prefix),
+                                               group.meta.key.durability);
+    });
+}
+
+}  // namespace
 
 // No live peer is known to need longer than our lease. A later writer is taken out of retirement.
 void TopicManager::on_announced(Now now) {
@@ -116,7 +132,8 @@ void TopicManager::remove_unneeded(const store::EmptyGroups& empty, Now now) {
     bool is_any_gone = false;
     for (const GroupKey& key : empty.keys) {
         ServedGroup* const group = context_.groups.find(key);
-        if (group != nullptr && is_needed(*group)) continue;
+        if (group != nullptr && (is_needed(*group) || awaits_writer(*group, ingest_.sources())))
+            continue;
         const bool is_vacated = ingest_.moves().take_vacated(key) && group != nullptr;
         // Writers of the previous run may still return. The next sweep lists the group again.
         if (absent_due_ != MonoTime::max() && !is_vacated) continue;

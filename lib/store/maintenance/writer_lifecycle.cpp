@@ -25,8 +25,10 @@ void find_newest(const SegmentTable& segments,
     for (const auto& history : group.histories) {
         history->index.for_each([&](const SampleIndex::Entry& entry) {
             if (!entry.source_timestamp.valid()) return;
-            const bool is_last =
-                entry.number == answer.writer.last_safe && segments[entry.log].writer == writer;
+            const bool is_own = segments[entry.log].writer == writer;
+            const bool is_last = is_own && entry.number == answer.writer.last_safe;
+            // A later sample with a lower number shows that the last number was an earlier run's.
+            if (is_own && entry.number < answer.writer.last_safe) answer.is_exact = false;
             if (is_last || (!answer.is_exact && answer.newest < entry.source_timestamp))
                 answer.newest = entry.source_timestamp;
             answer.is_exact = answer.is_exact || is_last;
