@@ -109,7 +109,10 @@ class ReaderJudge {
         const bool is_current = state.last && rank(*state.last) == rank(sample);
         const bool is_write_dispose =
             (topic_.keys == 0 || sample.is_write_dispose) && state.newest->operation == operation;
-        if (is_older && !is_current && !is_write_dispose &&
+        // A writer whose lease had expired is back, so its instance is alive again.
+        const bool is_back = state.newest->operation == operation &&
+                             sample.at < model_.record_of_writer(operation).life.to;
+        if (is_older && !is_current && !is_write_dispose && !is_back &&
             !model_.expires(state.newest->operation))
             add(Flaw::inversion, why_inverted(sample, *state.newest), operation);
         state.last = sample;
@@ -378,10 +381,16 @@ class ReaderJudge {
     }
 
     // The daemon answers for a writer that it does not keep only where that one changes a kept
-    // instance.
+    // instance. Values that expire push the others out of the depth, and leave nothing kept.
     [[nodiscard]] bool is_owed(const History& history) const {
-        return std::ranges::any_of(
-            history, [this](std::size_t one) { return model_.is_kept(one) && is_due(one); });
+        int expired = 0;
+        for (auto at = history.rbegin(); at != history.rend(); ++at) {
+            const std::size_t one = *at;
+            if (!model_.is_kept(one)) continue;
+            if (is_due(one)) return true;
+            if (model_.is_value(one) && model_.expires(one) && ++expired == topic_.depth) break;
+        }
+        return false;
     }
 
     [[nodiscard]] bool ends_well(const Instance& instance,
