@@ -20,6 +20,7 @@ PeerFacts peer_facts(VendorId vendor) {
         facts.dispose_form = DisposeForm::key_hash_only;
         facts.drops_unregistered = true;  // seen on the wire, 2.9.1
         facts.ignores_coherent_sets = true;
+        facts.evicts_by_timestamp = facts.drops_unknown_disposes = true;
     }
     if (vendor == vendor::eclipse || vendor == vendor::eprosima || vendor == vendor::own)
         facts.dates_endpoints = facts.announces_first_held = facts.takes_repeats = true;

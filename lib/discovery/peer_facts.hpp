@@ -47,6 +47,10 @@ struct PeerFacts {
     bool ignores_coherent_sets{false};
     // An announcement names only the address that it comes from: see name_only().
     bool names_one_address{false};
+    // A full KEEP_LAST reader keeps the later source timestamp, whichever sample arrived last.
+    bool evicts_by_timestamp{false};
+    // A reader forgets the dispose of an instance of which it has had no value.
+    bool drops_unknown_disposes{false};
 };
 
 [[nodiscard]] PeerFacts peer_facts(VendorId vendor);

@@ -117,6 +117,10 @@ class Application {
     // Its QoS is another one from now on; for a reader without writers.
     void change_reader(AppReader& reader, const EndpointChoice& choice);
     void delete_reader(AppReader& reader);
+    // Announces the writer again, for a change of its USER_DATA.
+    void change_writer(const ModelWriter& writer, const EndpointChoice& choice) {
+        announce(choice, writer.guid().entity);
+    }
     void write(ModelWriter& writer, Now now, std::size_t size) { writer.write(now, out_, size); }
     void say(ModelWriter& writer, Buffer payload, Now now) {
         writer.say(std::move(payload), now, out_);

@@ -189,6 +189,37 @@ TEST_CASE("the newest value comes last when another writer is slow with its hist
     CHECK(is_of(reader.received.back(), newest));
 }
 
+TEST_CASE("a restart keeps the order check for a writer that has waited only for the daemon") {
+    const EndpointChoice table{.depth = 1, .keyed = true, .applies_depth = true};
+    EndpointChoice relying = table;
+    relying.user_data = "durabilityd=relies;";
+    World world;
+    world.use_hosts(1);
+    world.applications_describe_types = true;
+    world.config.default_contract = {};
+    world.start_daemon();
+    world.run(5s);
+    Application& listener = world.start_application(vendor::eclipse, Placement{});
+    Application& quick = world.start_application(vendor::eclipse, Placement{});
+    const AppReader& reader = world.create_reader(listener, table);
+    ModelWriter& newer = world.create_writer(quick, table);
+    world.run(10s);
+
+    Application& slow = world.start_application(vendor::eprosima, Placement{});
+    world.part(slow, listener);
+    ModelWriter& older = world.create_writer(slow, relying);
+    world.change(slow, older, {.key = 1});
+    world.run(2s);
+    world.change(quick, newer, {.key = 1});
+    world.run(100ms);
+    world.rejoin(slow);
+    REQUIRE(world.run_until([&] { return of(reader, older.guid()) == 1; }, 3s));
+    world.end_daemon(GENERATE(Ending::killed, Ending::stopped));
+    world.start_daemon();
+    world.run(30s);
+    CHECK(reader.received.back().id.writer == newer.guid());
+}
+
 TEST_CASE("the newest value comes last when a writer has waited only for the daemon") {
     const bool shares_instance = GENERATE(true, false);
     const int samples = GENERATE(0, 1, 2);

@@ -267,7 +267,82 @@ TEST_CASE("replication: a reader with a standby's older value is answered after 
     world.run(40s);
     CHECK(world.is_answered(listener) == (ending == Ending::farewell));
     world.write(primary);
-    CHECK(world.run_until([&] { return world.is_answered(listener); }, 30s));
+    CHECK(world.run_until([&] { return world.is_answered(listener); }, 1s));
+}
+
+TEST_CASE("replication: a primary's value counts at once for a reader that it reports as matched") {
+    const bool is_reported = GENERATE(false, true);
+    Servers world;
+    world.start_daemon(0);
+    world.start_daemon(1);
+    ModelWriter& standby =
+        world.matched_writer(world.start_application(vendor::eclipse), exclusive(transient, 10));
+    world.end_daemon(Ending::killed, 1);
+    Application& talker = world.start_application(vendor::eclipse);
+    EndpointChoice choice = exclusive(transient, 20);
+    ModelWriter& primary = world.matched_writer(talker, choice);
+    world.write(primary);
+    world.run(1s);
+    world.write(standby);
+    world.run(3s);
+    Application& listener = world.start_application(vendor::eclipse);
+    std::string reader = to_string(world.create_reader(listener, exclusive(asking, 0)).data.guid);
+    REQUIRE(world.run_until([&] { return primary.matched() == 2; }, 1s));
+    std::erase(reader, ':');
+    choice.user_data = "durabilityd.ask=1;durabilityd.delivered=" +
+                       std::to_string(world.now().wall.time_since_epoch() / 1ns) + ",0," + reader +
+                       ';';
+    if (is_reported) talker.change_writer(primary, choice);
+    world.run(1ms);
+    world.write(primary);
+    CHECK(world.run_until([&] { return world.is_answered(listener); }, 40s) == is_reported);
+}
+
+TEST_CASE("replication: an EXCLUSIVE reader gets its value again when a dead daemon's lease ends") {
+    const bool is_exclusive = GENERATE(true, false);
+    const bool knows_dead_daemon = GENERATE(true, false);
+    const bool restarts = GENERATE(false, true);
+    CAPTURE(is_exclusive, knows_dead_daemon, restarts);
+    const auto qos = [&](const EndpointChoice& choice) {
+        return is_exclusive ? exclusive(choice, 10) : choice;
+    };
+    Servers world;
+    world.config.default_contract = {};
+    world.start_daemon(0);
+    if (knows_dead_daemon) world.start_daemon(1);
+    world.run(5s);
+    Application& listener = world.start_application(vendor::eclipse);
+    const AppReader& reader = world.create_reader(listener, qos(asking));
+    const auto run_tool = [&] {
+        Application& tool = world.start_application(vendor::eclipse);
+        world.part(tool, listener);
+        ModelWriter& writer = world.create_writer(tool, qos({.user_data = "durabilityd=relies;"}));
+        world.write(writer);
+        world.run(100ms);
+        const Guid guid = writer.guid();
+        world.end_application(tool, Ending::farewell);
+        world.run(6s);
+        return guid;
+    };
+    run_tool();
+    const GuidPrefix dead = world.replay_prefix(0);
+    world.end_daemon(Ending::killed, 0);
+    if (!knows_dead_daemon) world.start_daemon(1);
+    world.run(2s);
+    const Guid newest = run_tool();
+    if (restarts) {
+        world.end_daemon(Ending::killed, 1);
+        world.start_daemon(1);
+    }
+    REQUIRE(world.run_until([&] { return !listener.knows(dead); }, 40s));
+    const std::size_t rejected = reader.count();
+    world.run(20s);
+    REQUIRE(rejected > 0);
+    CHECK(reader.received.back().id.writer == newest);
+    CHECK((reader.count() > rejected) == is_exclusive);
+    const std::size_t settled = reader.count();
+    world.run(100s);
+    CHECK(reader.count() == settled);
 }
 
 TEST_CASE("replication: after a failover, a reader is answered when the standby has written") {
@@ -389,6 +464,30 @@ TEST_CASE("replication: a loss that no daemon can fill is reported, also by a ne
     world.sync();
     CHECK(world.is_incomplete(0) == !is_filled);
     CHECK(world.is_incomplete(1) == !is_filled);
+}
+
+TEST_CASE("replication: two daemons that fetch from each other at once end with the same log") {
+    const int pause_ms = GENERATE(range(10, 200, 20));
+    CAPTURE(pause_ms);
+    LinkConditions conditions;
+    conditions.min_delay = conditions.max_delay = 20ms;
+    Servers world(1, conditions);
+    world.start_daemon(0);
+    world.start_daemon(1);
+    Application& talker = world.start_application(vendor::eprosima);
+    ModelWriter& writer = world.matched_writer(talker, {.depth = 1, .applies_depth = true});
+    using Deaf = std::vector<std::size_t>;
+    for (const Deaf& deaf : {Deaf{}, Deaf{0}, Deaf{1}, Deaf{0, 1}, Deaf{}}) {
+        for (const std::size_t which : deaf)
+            world.cut(talker, which);
+        world.write(writer);
+        world.run(20ms + pause_ms * 1ms);
+        for (const std::size_t which : deaf)
+            world.restore(talker, which);
+    }
+    world.run(20s);
+    CHECK(world.daemon(0).retained().at(0).size() == 4);
+    CHECK(world.daemon(1).retained().at(0).size() == 4);
 }
 
 TEST_CASE("replication: a writer's exit just after a new server's start does not stall the fetch") {

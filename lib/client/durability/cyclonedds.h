@@ -22,7 +22,9 @@ typedef struct durability_service {
     size_t count;
     dds_guid_t reader_guids[DURABILITY_DETAIL_READERS];
     bool may_ask, has_waited;
-    durability_detail_report report;  // the other readers that were matched before the first write
+    durability_detail_report report;  // the other readers that were matched before the batch
+    bool is_exclusive;
+    uint64_t reported_matches;  // a hash of the readers that the daemons were last told of
 } durability_service;
 
 // The daemons that have answered one question of a writer.
@@ -148,6 +150,9 @@ static inline dds_return_t durability_service_init(durability_service* service,
         dds_qget_userdata(qos, &data, &size);
         service->may_ask = durability_detail_may_ask(data, size);
         dds_free(data);
+        dds_ownership_kind_t ownership = DDS_OWNERSHIP_SHARED;
+        dds_qget_ownership(qos, &ownership);
+        service->is_exclusive = ownership == DDS_OWNERSHIP_EXCLUSIVE;
         if (service->may_ask) durability_detail_ask(writer, DURABILITY_WRITER_MARK, 0, NULL);
         service->discovery = durability_detail_watch(writer, DDS_BUILTIN_TOPIC_DCPSSUBSCRIPTION);
     }
@@ -232,7 +237,7 @@ static inline void durability_detail_add_reader(durability_service* service,
                                                 const dds_builtintopic_endpoint_t* reader) {
     durability_detail_report* const report = &service->report;
     if (!durability_detail_stores(service, reader)) {
-        if (service->may_ask && !service->has_waited &&
+        if (service->may_ask && (!service->has_waited || service->is_exclusive) &&
             report->count < DURABILITY_DETAIL_REPORTED && durability_detail_is_durable(reader->qos))
             memcpy(report->readers[report->count++], reader->key.v, 16);
         return;
@@ -265,6 +270,18 @@ static inline dds_return_t durability_detail_find_readers(durability_service* se
     return DDS_RETCODE_OK;
 }
 
+// Only an EXCLUSIVE writer itself can replace a standby's value at a reader. The daemons answer
+// that reader when they know that the next samples reach it.
+static inline void durability_detail_report_matches(durability_service* service) {
+    durability_detail_report* const report = &service->report;
+    const uint64_t matches = durability_hash(0, report->readers, 16 * report->count);
+    report->until = 0;
+    if (service->is_exclusive && report->count > 0 && matches != service->reported_matches)
+        durability_detail_ask(service->writer, DURABILITY_WRITER_MARK, 1, report);
+    service->reported_matches = matches;
+    if (service->has_waited) report->count = 0;
+}
+
 // Call it before writing. DDS_RETCODE_TIMEOUT: no daemon stores this writer's samples.
 static inline dds_return_t durability_wait_for_service(durability_service* service,
                                                        dds_duration_t timeout) {
@@ -273,7 +290,11 @@ static inline dds_return_t durability_wait_for_service(durability_service* servi
         dds_return_t result = durability_detail_review(service, NULL);
         if (result == DDS_RETCODE_OK) result = durability_detail_find_readers(service);
         if (result == DDS_RETCODE_OK) result = durability_detail_review(service, NULL);
-        if (result < 0 || service->count > 0) return result;
+        if (result < 0) return result;
+        if (service->count > 0) {
+            durability_detail_report_matches(service);
+            return DDS_RETCODE_OK;
+        }
         if (ddsrt_time_monotonic().v - start.v >= timeout) return DDS_RETCODE_TIMEOUT;
         dds_sleepfor(DDS_MSECS(5));
     }

@@ -12,7 +12,7 @@ void ArrivalClock::note(Arrival last, MonoTime now) {
     // The newest note moves along until it is far enough from the one before.
     if (notes_.size() > 1 && now - std::prev(notes_.end(), 2)->time < precision) notes_.pop_back();
     notes_.push_back({now, last});
-    if (now - notes_.front().time < Timing::endpoint_discovery) backlog_ = last;
+    if (now - notes_.front().time < Timing::unreachable) backlog_ = last;
     if (notes_.size() <= most_notes) return;
     // The longer ago, the fewer: each gap is a part of its age.
     constexpr int parts = 32;

@@ -3,6 +3,7 @@
 
 #include "base/invariant.hpp"
 #include "base/text.hpp"
+#include "discovery/client_marks.hpp"
 #include "service/replay/shared_position.hpp"
 
 #include <fmt/format.h>
@@ -163,6 +164,34 @@ void Delivery::recognize(LateReader& reader, MonoTime now) {
         }
     }
     reader.settling.start(scope(reader, now), key_.process);
+    await_predecessor(reader, now);
+}
+
+// A repeat costs a reader with a filter nothing. Others get one only from a daemon that is new to
+// the topic, or has a new identity.
+void Delivery::await_predecessor(LateReader& reader, MonoTime now) const {
+    const bool is_successor = reader.entry == LateReader::Entry::stayed
+                                  ? !reader.knew_earlier_run
+                                  : group_.origin != ServedGroup::Origin::store;
+    if (group_.meta.key.ownership != OwnershipKind::exclusive || reader.is_daemon() ||
+        !(is_successor || discovery::ignores_older_values(reader.data)))
+        return;
+    // Some readers release an instance with the writer's lease, others with the participant's.
+    const Duration longest = context_.config.network_lease;
+    for (const Duration lease :
+         {to_duration(group_.replay.qos.liveliness.lease_duration), longest}) {
+        const MonoTime end = after(reader.created_before, std::min(lease, longest));
+        if (end > now) reader.settling.on_former_owner(end);
+    }
+}
+
+void Delivery::on_daemon_lost(const GuidPrefix& daemon, MonoTime now) {
+    if (group_.meta.key.ownership != OwnershipKind::exclusive) return;
+    for (auto& [guid, reader] : readers_) {
+        if (reader.wants_history() && !reader.is_daemon() &&
+            (reader.asked || reader.left_to == daemon))
+            reader.settling.on_former_owner(now);
+    }
 }
 
 bool Delivery::record_doubts(const LateReader& reader, MonoTime now) {
@@ -237,12 +266,13 @@ HistoryAnswer Delivery::answer_for(const Guid& reader) const {
     if (!late.asked || late.asked->phase != RequestProgress::Phase::served)
         return HistoryAnswer::pending;
     if (late.asked->is_unable) return HistoryAnswer::unable;
-    // A live writer's older value would evict an unread newer one. Fast DDS compares timestamps.
-    const bool evicts = late.data.vendor != vendor::eprosima && !late.is_daemon() &&
+    // A live writer's older value would evict an unread newer one, or make a disposed instance
+    // alive.
+    const discovery::PeerFacts peer = discovery::peer_facts(late.data.vendor);
+    const bool evicts = !peer.evicts_by_timestamp && !late.is_daemon() &&
                         late.data.qos.history.kind == HistoryKind::keep_last;
     if (evicts && late.settling.awaits_older_values(group_.authors)) return HistoryAnswer::pending;
-    // Fast DDS drops the dispose of an unknown instance, so an older value would make it alive.
-    if (late.data.vendor == vendor::eprosima && late.settling.awaits_disposed_values())
+    if (peer.drops_unknown_disposes && late.settling.awaits_disposed_values())
         return HistoryAnswer::pending;
     // The newest values may still have to be repeated.
     const bool is_final = late.state == State::done && late.settling.doubts().order.sent.empty();
@@ -386,6 +416,15 @@ void Delivery::on_live(const Guid& reader, const LiveSample& live, std::size_t s
     late.note_superseded(superseded);
 }
 
+bool Delivery::on_stored() {
+    bool is_awaited = false;
+    for (auto& [guid, reader] : readers_) {
+        if (reader.asked) reader.asked->review_at = MonoTime::min();
+        is_awaited = is_awaited || reader.has_request(RequestProgress::Phase::contested);
+    }
+    return is_awaited;
+}
+
 void Delivery::on_recalled(const Guid& reader, const Guid& source) {
     resend(reader, source);
     count_resent(readers_.at(reader), 1);
@@ -438,6 +477,24 @@ void Delivery::on_saved(std::uint64_t ticket, MonoTime now) {
             enter(*reader, State::sending, "the sequence numbers are saved");
         }
     }
+}
+
+// A GAP would take the samples from the reader's siblings too.
+std::vector<OrderedValue> Delivery::newly_missed(const LateReader& reader, MonoTime now) const {
+    const RoundInput& input = reader.round.input();
+    if (reader.state != State::sending || input.is_requested ||
+        (reader.shares_position() && readers_.size() > 1))
+        return {};
+    std::vector<OrderedValue> missed = decider_for(group_, reader).gaps(scope(reader, now)).missed;
+    std::erase_if(missed, [&](const OrderedValue& one) {
+        return std::ranges::count(input.gaps.missed, one.id, &OrderedValue::id) > 0;
+    });
+    return missed;
+}
+
+void Delivery::on_skipped(const Guid& reader, const ArrivalSet& arrivals) {
+    ArrivalSet& in_flight = progress_.of(key_, reader).in_flight;
+    in_flight = in_flight.without(arrivals);
 }
 
 void Delivery::on_read(const Guid& reader, std::size_t superseded, MonoTime now) {

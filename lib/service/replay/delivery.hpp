@@ -49,6 +49,8 @@ class Delivery {
     void on_host_answered(const Guid& reader, MonoTime now);
     // Brings the reader's progress up to the time when it was last heard.
     void on_lease_expired(const Guid& reader, MonoTime last_heard);
+    // The lease of another daemon has expired.
+    void on_daemon_lost(const GuidPrefix& daemon, MonoTime now);
     void save_progress();
     void on_stop(MonoTime now);  // of the daemon
 
@@ -67,8 +69,16 @@ class Delivery {
     void on_recalled(const Guid& reader, const Guid& source);
 
     // --- the store
+    // The group has new samples. True: a reader's answer waits for that.
+    bool on_stored();
     void on_listed(const store::SamplesListed& page, Now now);
     void on_saved(std::uint64_t ticket, MonoTime now);
+    // The values that the daemon has missed since the round's search, and that the rest of the
+    // round must not overwrite.
+    [[nodiscard]] std::vector<OrderedValue> newly_missed(const LateReader& reader,
+                                                         MonoTime now) const;
+    // The reader gets a GAP for these samples because of such a value.
+    void on_skipped(const Guid& reader, const ArrivalSet& arrivals);
     void on_read(const Guid& reader, std::size_t superseded, MonoTime now);
 
     // Returns when step() is due without an event.
@@ -107,6 +117,8 @@ class Delivery {
     }
     // Applies the records of a reader that was served before, and opens its windows.
     void recognize(LateReader& reader, MonoTime now);
+    // For a reader that a dead daemon may have served before this one started; see FormerOwners.
+    void await_predecessor(LateReader& reader, MonoTime now) const;
     // Keeps in the reader's record what the next run has to resolve. True: the record has changed.
     bool record_doubts(const LateReader& reader, MonoTime now);
     void begin_waiting(LateReader& reader, MonoTime now);

@@ -78,6 +78,8 @@ MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
         if (sender == nullptr) {
             reader.orphaned.add(entry.second);
             reader.round.on_writer_silent(entry.first);
+            if (reader.state == State::monitoring)
+                reader.settling.on_promise_broken(entry.first, entry.second.first() - 1);
         }
         return sender == nullptr || sender->has_served() || gives_way;
     });
@@ -97,8 +99,8 @@ MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
         progress_.of(key_, reader.data.guid).send(send);
         actions_.emplace_back(action::Close{reader.data.guid, std::move(send)});
     } else if (decides_again) {
-        reader.waiting_since = now;
         enter(reader, State::waiting, resend_after_short_life);
+        begin_waiting(reader, now);
     } else {
         decision.owed = decision.spans = std::move(send);
         enter(reader, State::decided, "live writers have sent their history");
@@ -252,7 +254,7 @@ void Delivery::start_deciding(LateReader& reader, MonoTime now) {
     Covered& progress = progress_.of(key_, reader.data.guid);
     progress.begin();
     if (reader.asked && reader.asked->phase == RequestProgress::Phase::open) {
-        reader.asked->phase = RequestProgress::Phase::in_round;
+        reader.asked->begin_round();
         reader.resend_reason = resend_on_request;
         if (std::exchange(reader.asked->request.has_restarted, false)) progress.acknowledged = {};
     }
@@ -299,7 +301,12 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
     reader.has_decided = true;
     if (reader.asked && reader.asked->phase == RequestProgress::Phase::in_round) {
         reader.asked->is_unable = is_unable(reader);
-        reader.asked->note_contested(reader.round.contested(), now.mono);
+        const RoundInput& input = reader.round.input();
+        const bool is_settled =
+            std::ranges::all_of(input.shares, [](const auto& one) { return one.second.is_sent; });
+        reader.asked->note_contested(
+            reader.round.contested(),
+            is_settled ? MonoTime::max() : after(now.mono, Timing::endpoint_discovery));
     }
     reader.withheld.merge(decision.withheld);
     const bool is_large = decision.promised_octets > small_history;

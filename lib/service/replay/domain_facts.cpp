@@ -117,6 +117,7 @@ WriterState recorded_state(const ServedGroup& group,
     WriterState state{group.handle, group.last_written};
     state.is_copy = publisher.origin == Publisher::Origin::copied;
     state.copied_through = publisher.copied_through;
+    state.has_other_type = have_other_type_hash(group.replay.qos, reader.data.qos);
     state.is_observed = is_observed(group);
     state.clock = publisher.clock();
     state.restarted_after = publisher.restarted_after;
@@ -174,7 +175,9 @@ LateReader DomainFacts::describe(const ServedGroup& group,
     late.has_other_type = have_other_type_hash(group.replay.qos, reader.qos);
     late.created = now.mono - age_of(reader, now.wall);
     late.present_since = now.mono - Timing::probe_answer;
+    if (late.created < started_) late.created_before = started_;
     if (const discovery::RemoteParticipant* owner = spdp.find(prefix)) {
+        late.knew_earlier_run = owner->knew_earlier_run;
         late.ignores_vendor_policies =
             reader.disable_positive_acks && discovery::is_fastdds_3(owner->data);
         // Whoever answers the daemon's first announcements may have been there for long.

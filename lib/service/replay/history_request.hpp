@@ -40,21 +40,22 @@ struct RequestProgress {
     bool has_evicted{false};
     int rounds{0};
     std::optional<ArrivalSet> contested{};  // by the reader's last requested round
-    MonoTime review_at{MonoTime::min()};
-    Duration review_delay{std::chrono::milliseconds{200}};
+    // When a new sample or a live writer's history may have ended the contest.
+    MonoTime review_at{MonoTime::max()};
 
-    // The reviews get rarer, because idle writers may never correct these values.
-    void note_contested(ArrivalSet values, MonoTime now) {
+    void begin_round() {
+        phase = Phase::in_round;
+        review_at = MonoTime::max();
+    }
+    void note_contested(ArrivalSet values, MonoTime next_review) {
         contested = std::move(values);
-        review_at = after(now, review_delay);
-        review_delay += review_delay / 4;
+        review_at = std::min(review_at, next_review);
     }
     // Returns when the next review is due.
     MonoTime review(MonoTime now) {
         if (phase == Phase::contested && now >= review_at) phase = Phase::open;
         return phase == Phase::contested ? review_at : MonoTime::max();
     }
-
     // A busy topic has evictions in every round. `is_settled`: its live writers reach the reader.
     void end_round(bool is_settled) {
         constexpr int most_rounds = 3;

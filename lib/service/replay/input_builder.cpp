@@ -71,7 +71,9 @@ void add_writers(const ReaderScope& scope, const ServedGroup& group, RoundInput&
         if (state.is_heard) {
             const bool has_heard_all =
                 state.heard_after == 0 || reader.entry == LateReader::Entry::returned;
-            state.heard_after = has_heard_all ? 0 : scope.progress.arrival_at(reader.present_since);
+            // Any writer sends a new reader the samples that the daemon has not acknowledged yet.
+            const MonoTime since = reader.present_since - Timing::first_acknowledgement;
+            state.heard_after = has_heard_all ? 0 : scope.progress.arrival_at(since);
             input.reader.has_other_input = true;
         }
         // The daemon that was to serve the reader may have done so before it failed.
@@ -175,14 +177,12 @@ void add_request(const ReaderScope& scope, RoundInput& input) {
             share.is_sent || scope.now >= after(reader.appeared, Timing::periodic_repair);
     }
     if (reader.is_daemon() || scope.group.meta.key.ownership != OwnershipKind::exclusive) return;
-    // The reader has later values from their writers.
-    const MonoTime discovered = after(reader.present_since, Timing::unreachable);
-    if (reader.asked->contested) {
-        input.reader.contested = *reader.asked->contested;
-    } else {
-        input.reader.contestable_through =
-            scope.progress.arrival_at(std::min(scope.now, discovered));
-    }
+    // The reader has later values from their writers. A fetch from a dead daemon delays storage.
+    const MonoTime discovered = after(reader.present_since, 2 * Timing::unreachable);
+    if (reader.asked->contested && reader.asked->contested->empty()) return;
+    input.reader.contested = reader.asked->contested.value_or(ArrivalSet{});
+    input.reader.contestable_through =
+        scope.now < discovered ? store::max_arrival : scope.progress.arrival_at(discovered);
 }
 
 }  // namespace

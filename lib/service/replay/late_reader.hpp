@@ -62,8 +62,11 @@ struct LateReader {
     MonoTime created{};           // by the timestamp of its announcement
     MonoTime present_since{};     // from when it may have received the samples of live writers
     bool precedes_daemon{false};  // it may have been there before the daemon started
-    bool was_cut_off{false};      // so its writers may have to discover it again
-    bool has_other_type{false};   // its ROS 2 type hash differs from that of the samples
+    // The daemon's start, if the reader was created earlier. Else min().
+    MonoTime created_before{MonoTime::min()};
+    bool knew_earlier_run{false};         // under the daemon's present identity
+    bool was_cut_off{false};              // so its writers may have to discover it again
+    bool has_other_type{false};           // its ROS 2 type hash differs from that of the samples
     bool ignores_vendor_policies{false};  // it accepts a requested one only from its own vendor
     OrderingRule rule;
 

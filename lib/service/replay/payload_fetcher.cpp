@@ -62,6 +62,16 @@ bool is_disposed_value(const store::ReadSample& sample,
     return !disposer.is_foreign && !disposer.is_withheld;
 }
 
+// A repeat corrects the daemon's own older value, and a coherent set is sent whole.
+bool may_overwrite(const store::ReadSample& sample,
+                   const LateReader& reader,
+                   const std::vector<OrderedValue>& missed) {
+    return std::ranges::any_of(missed, [&](const OrderedValue& value) {
+        return !sample.meta.coherent_set && !reader.decision.repeats.contains(sample.arrival) &&
+               reader.rule.outdates(value, reader.round.value_of(listed_of(sample, 0)));
+    });
+}
+
 // Whether the reader may have had the sample, from the daemon or from its writer.
 bool may_be_repeat(const store::ReadSample& sample,
                    const LateReader& reader,
@@ -179,6 +189,8 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
     std::size_t hidden = 0;
     const ServedGroup& group = delivery->group();
     const std::vector<Settling*> told = receivers_of(*delivery, reader);
+    const std::vector<OrderedValue> missed = delivery->newly_missed(reader, now);
+    ArrivalSet skipped;
     for (store::ReadSample& sample : read.samples) {
         if (reader.may_get_dispose && sample.meta.lifecycle == Lifecycle::data &&
             reader.round.is_write_dispose(
@@ -198,9 +210,14 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
                               drops_repeats && may_be_repeat(sample, reader, group)};
         rtps::ReplaySample& replay =
             samples.emplace_back(to_replay(sample, read.bytes, group, reader.data.vendor, form));
+        if (may_overwrite(sample, reader, missed)) {
+            skipped.add(ArrivalRange{sample.arrival, sample.arrival});
+            replay.available = false;
+        }
         replay.available = replay.available && screen({*delivery, reader, told}, sample, replay);
         if (!replay.available) ++superseded;
     }
+    if (!skipped.empty()) delivery->on_skipped(request.reader, skipped);
     delivery->group().replayed += samples.size() - superseded - hidden;
     participant_.provide_payloads(request.writer, request.reader, std::move(samples), now);
     delivery->on_read(request.reader, superseded, now);

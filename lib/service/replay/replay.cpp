@@ -247,6 +247,9 @@ void Replay::tick_probes(Now now) {
         const ServedGroup* const group = context_.groups.find(handle);
         if (group != nullptr && std::exchange(written_.at(handle), false)) {
             probe_readers(*group, now);
+            for (Delivery* delivery : deliveries_.of_group(*group)) {
+                if (delivery->on_stored()) deliveries_.wake(*delivery);
+            }
             next_probe_.set(handle, after(now.mono, Timing::unreachable));
         } else {
             written_.erase(handle);

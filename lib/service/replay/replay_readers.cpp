@@ -145,6 +145,12 @@ void Replay::on_reader_lost(const discovery::ReaderLost& lost) {
 void Replay::on_participant_lost(const discovery::ParticipantLost& lost, Now now) {
     const bool has_expired = lost.reason == discovery::LossReason::lease_expired;
     reachability_.on_lost(lost.prefix, has_expired ? std::optional(lost.heard) : std::nullopt);
+    if (has_expired && peers_.had_lost(lost.prefix)) {
+        for (const auto& [key, delivery] : deliveries_.all()) {
+            deliveries_.find(key)->on_daemon_lost(lost.prefix, now.mono);
+            deliveries_.wake(*deliveries_.find(key));
+        }
+    }
     const bool is_last = !participant_.spdp().knows_process(lost.process);
     const std::vector<DeliveryTable::Match> matches = deliveries_.of_participant(lost.prefix);
     // Of the participants that say goodbye, only a daemon's return under their old identity.

@@ -92,7 +92,7 @@ Covered::Unconfirmed Settling::unconfirmed(const ReaderScope& scope) const {
         note(source, store::max_arrival);
     for (const auto& [writer, pair] : pairs_) {
         if (!pair.is_active()) continue;
-        if (pair.window().competes) note(pair.traits.source, store::max_arrival);
+        if (pair.window().may_reorder()) note(pair.traits.source, store::max_arrival);
         if (scope.group.writers.contains(writer) &&
             (pair.window().may_drop || !pair.window().is_trusted) &&
             (pair.phase() != Pair::Phase::settled || pair.window().is_between_hosts))
@@ -371,7 +371,8 @@ void Settling::begin_search(const ReaderScope& scope, std::uint64_t samples_take
         if (pair.traits.serves_history && !pair.held().empty() && autodisposing_.contains(source))
             autodisposing_[source] = 0;
     }
-    if (order.is_ruled_out(samples_taken)) order = {};
+    // A missed sample may have cut the last round short.
+    if (order.is_ruled_out(samples_taken) && scope.decider().gaps(scope).missed.empty()) order = {};
 }
 
 // All that a writer has sent before its end precedes this round. So the round's own newest value
@@ -433,10 +434,19 @@ void Settling::step(const ReaderScope& scope) {
         // A silent writer with a persistence GUID is back as another endpoint.
         if (pair.answer() == Pair::Answer::none && sender_of(pair.traits.source) != nullptr)
             pair.on_end({}, doubts_);
+        // While the daemon may have to stand in, it must notice an outage of the reader's link.
+        const bool may_stand_in =
+            pair.phase() == Pair::Phase::open && is_beside_remote_reader(scope, pair) &&
+            scope.reader.state == LateReader::State::monitoring && !known.is_reader_unreachable;
+        if (may_stand_in)
+            probes_.emplace_back(
+                action::Monitor{scope.reader.data.guid.prefix, end_of(pair.window(), known)});
         if (!probes) continue;
         probes_.emplace_back(action::ProbeWriter{writer});
         gather_evidence(scope, writer, end_of(pair.window(), known));
     }
+    if (former_owners_.take_expired(scope.now) && scope.reader.has_replay)
+        doubts_.order.may_be_rejected = true;
     check_backlogs(scope);
     drop_obsolete(scope);
 }
@@ -489,7 +499,7 @@ void Settling::check_backlogs(const ReaderScope& scope) {
 }
 
 MonoTime Settling::next_deadline(const Timing& timing) const {
-    MonoTime due = MonoTime::max();
+    MonoTime due = former_owners_.next_deadline();
     for (const auto& [writer, pair] : pairs_)
         due = std::min(due, pair.next_deadline(timing));
     return due;

@@ -4,6 +4,7 @@
 
 #include "service/core/covered.hpp"
 #include "service/replay/decider.hpp"
+#include "service/replay/former_owners.hpp"
 #include "service/replay/pair.hpp"
 #include "service/replay/short_outages.hpp"
 #include "service/replay/unheard_writers.hpp"
@@ -29,6 +30,10 @@ class Settling {
     void on_absence(const ReaderScope& scope, Arrival after);
     // Another daemon has sent samples of the source, which have arrived after that one.
     void on_copied(const Guid& source, Arrival after);
+    // A writer that was to send the samples after that arrival is silent, and may have sent them.
+    void on_promise_broken(const Guid& source, Arrival after) {
+        doubts_.add(source, {after}, resend_after_short_life);
+    }
     // The reader had seemed confined to its host, so it may have the source's history after all.
     // `is_overtaken`: the daemon has sent values without regard to that source.
     void on_unconfined(const Guid& source, bool is_overtaken);
@@ -42,7 +47,13 @@ class Settling {
         doubts_.lacks.clear();
         if (doubts_.order.sent.empty()) doubts_ = {};
     }
-    void on_receipt(const Guid& source, const Receipt& receipt) { receipts_[source] = receipt; }
+    // A receipt without samples only shows the match, as any earlier one does.
+    void on_receipt(const Guid& source, const Receipt& receipt) {
+        if (receipt.from <= receipt.until || !receipts_.contains(source))
+            receipts_[source] = receipt;
+    }
+    // See FormerOwners.
+    void on_former_owner(MonoTime lease_end) { former_owners_.note_lease_end(lease_end); }
     void on_frame_sent(const std::string& frame, const Guid& source) { frames_[frame] = source; }
 
     // --- rounds
@@ -133,6 +144,7 @@ class Settling {
     std::set<Guid> unsettled_;  // by the last run, until their writers are found
     ShortOutages short_outages_;
     UnheardWriters unheard_;
+    FormerOwners former_owners_;
     // The sources that have ended since the reader's last answer, and when each was last heard.
     // max(): short outages do not concern it.
     std::map<Guid, MonoTime> ended_;

@@ -24,6 +24,12 @@ class ContestedValues {
         if (own != nullptr && sample.id.number <= own->held.first)
             holds_from_[sample.id.writer] = sample.arrival;
         if (own != nullptr && own->is_sent && own->held.contains(sample.id.number)) return;
+        // A writer that had matched the reader holds the sample until the reader has it.
+        const auto receipt = input.reader.receipts.find(sample.id.writer);
+        if (own != nullptr && receipt != input.reader.receipts.end() &&
+            receipt->second.from <= to_wall_time(sample.source_timestamp) &&
+            sample.id.number < own->held.first)
+            return;
         if (input.reader.contested.contains(sample.arrival) ||
             sample.arrival <= input.reader.contestable_through)
             newest_[sample.instance] = {sample.id.writer, sample.arrival};

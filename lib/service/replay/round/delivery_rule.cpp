@@ -62,7 +62,9 @@ bool may_overwrite_missed(const store::ListedSample& sample, const Round& round)
     // A history may have values from before the gap, if its instance ends with one from after it.
     const OrderingRule& rule = round.input().rule;
     return std::ranges::any_of(round.input().gaps.missed, [&](const OrderedValue& missed) {
-        const auto is_newer = [&](const OrderedValue& one) { return rule.outdates(one, missed); };
+        const auto is_newer = [&](const OrderedValue& one) {
+            return rule.outdates(one, missed) && !round.writer(one.id.writer).has_other_type;
+        };
         return rule.outdates(missed, round.value_of(sample)) &&
                (rule.drops_older() || !round.newest().has(sample.instance, is_newer));
     });

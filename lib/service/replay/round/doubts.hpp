@@ -23,6 +23,7 @@ struct Lack {
 };
 
 // The samples of one source that the reader has acknowledged to the writer, as that reports.
+// The writer had matched the reader at `from`.
 struct Receipt {
     WallTime from{};  // by source timestamp
     WallTime until{};
@@ -53,6 +54,7 @@ struct Reordering {
     // With `overtaken`: the series in which the daemon has sent values shortly before.
     std::set<std::uint64_t> replayed{};
     bool has_false_disposes{false};  // one of `overtaken` was taken for ended, and is back
+    bool may_be_rejected{false};     // any value from the daemon; see FormerOwners
     Arrival unknown_after{store::max_arrival};
     // The `unknown_after` that stands for `sent` and `overtaken` after a restart of the daemon.
     Arrival summary{store::max_arrival};
@@ -64,7 +66,8 @@ struct Reordering {
         return !sent.empty() || unknown_after != store::max_arrival;
     }
     [[nodiscard]] bool is_only_sent() const {
-        return competing.empty() && overtaken.empty() && unknown_after == store::max_arrival;
+        return competing.empty() && overtaken.empty() && !may_be_rejected &&
+               unknown_after == store::max_arrival;
     }
     [[nodiscard]] bool is_ruled_out(std::uint64_t taken) const {
         return is_only_sent() && samples_taken == taken;

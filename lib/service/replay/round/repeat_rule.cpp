@@ -18,7 +18,7 @@ class RepeatCheck {
           value_(round.value_of(sample)),
           series_(rule_.series_of(sample.instance, sample.id.writer)) {}
 
-    // The three reasons are in descending order of evidence. The weaker the evidence, the smaller
+    // The reasons are in descending order of evidence. The weaker the evidence, the smaller
     // the risk that a repeat may take of overwriting a value that the store lacks.
     [[nodiscard]] bool needs_repeat() const {
         if (!is_newest_value() || !may_be_sent() || is_safe_from_older_values()) return false;
@@ -32,6 +32,7 @@ class RepeatCheck {
                    !(risks_missed || (risks_unheard && round_.input().gaps.is_behind_link));
         }
         if (risks_missed || risks_unheard || has_disputed_order()) return false;
+        if (may_be_rejected()) return true;
         return std::ranges::any_of(order_.competing, [this](const Guid& source) {
             return writer_may_have_sent_older(source);
         });
@@ -61,10 +62,16 @@ class RepeatCheck {
         const WriterShare* const share = round_.input().share(sample_.id.writer);
         const bool has_sender =
             share != nullptr || round_.input().reader.acknowledged.contains(sample_.arrival);
-        if (rule_.by_source_timestamp && has_sender && !sample_.is_left) return true;
+        if (rule_.by_source_timestamp && has_sender && !sample_.is_left && !may_be_rejected())
+            return true;
         if (share == nullptr) return false;
         return value_.id.number > share->fence ||
                (share->outranks_daemon && round_.live_sender(sample_) != nullptr);
+    }
+
+    [[nodiscard]] bool may_be_rejected() const {
+        return order_.may_be_rejected &&
+               round_.input().reader.acknowledged.contains(sample_.arrival);
     }
 
     [[nodiscard]] bool daemon_sent_older() const {

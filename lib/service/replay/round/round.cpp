@@ -49,7 +49,7 @@ void Round::count_stored(const store::ListedSample& sample, bool is_own) {
 // replayed in arrival order, where it corrects the older values before it.
 bool Round::may_precede_replay(const store::ListedSample& sample) const {
     const WriterState& state = writer(sample.id.writer);
-    if (!input_.reader.misses(sample) || state.is_withheld) return true;
+    if (!input_.reader.misses(sample) || is_doubted(sample) || state.is_withheld) return true;
     if (live_sender(sample) != nullptr) return is_understood(sample);
     // A writer drops an unregistered instance only when all its readers have acknowledged that.
     const WriterShare* const share = input_.share(sample.id.writer);
