@@ -148,6 +148,21 @@ TEST_CASE("stories: a standby erases the unread value of a Fast DDS reader of de
     CHECK(asking->wait_line(depth == 1 ? "result 4" : "result 1", interop::patience));
 }
 
+TEST_CASE("stories: a second dispose erases the unread one of a Fast DDS reader of depth 1") {
+    const int depth = GENERATE(1, 2);
+    const interop::World world;
+    const auto reader = world.subscriber(
+        interop::Vendor::fastdds,
+        {"--type", "keyed", "--history", "keep_last:" + std::to_string(depth), "--lazy"});
+    const auto writer = world.publisher(
+        interop::Vendor::fastdds,
+        {"--type", "keyed", "--history", "keep_all", "--ops", "w1 d1 d1", "--wait-matched", "1"});
+    REQUIRE(interop::not_acknowledged(*writer).empty());
+    reader->write_line("exit");
+    CHECK(static_cast<bool>(reader->wait_line("state=disposed", interop::patience)) ==
+          (depth == 2));
+}
+
 TEST_CASE("stories: a Cyclone DDS standby sends a new reader what a crashed reader has missed") {
     const interop::World world;
     const auto options = [](interop::Words words) {
