@@ -466,6 +466,34 @@ TEST_CASE("replication: a loss that no daemon can fill is reported, also by a ne
     CHECK(world.is_incomplete(1) == !is_filled);
 }
 
+TEST_CASE("replication: a writer that is heard only after a rolling reboot has lost nothing") {
+    const bool writes_meanwhile = GENERATE(false, true);
+    const EndpointChoice table{.durability = DurabilityKind::transient, .depth = 1, .keyed = true};
+    Servers world;
+    world.applications_describe_types = true;
+    world.config.default_contract = {};
+    world.start_daemon(0);
+    Application& idle = world.start_application(vendor::eclipse);
+    ModelWriter& replaced = world.matched_writer(idle, table);
+    world.change(idle, replaced, {1});
+    Application& other = world.start_application(vendor::eclipse);
+    world.change(other, world.matched_writer(other, table), {1});
+    world.run(1s);
+    world.start_daemon(1);
+    world.cut(idle, 1);
+    world.run(2s);
+    world.sync();
+    if (writes_meanwhile) world.change(idle, replaced, {2});
+    world.run(1s);
+    world.restart_machine(0);
+    world.start_daemon(0);
+    world.run(2s);
+    world.restore(idle, 1);
+    world.run(30s);
+    CHECK(world.is_incomplete(0) == writes_meanwhile);
+    CHECK(world.is_incomplete(1) == writes_meanwhile);
+}
+
 TEST_CASE("replication: two daemons that fetch from each other at once end with the same log") {
     const int pause_ms = GENERATE(range(10, 200, 20));
     CAPTURE(pause_ms);
@@ -581,11 +609,13 @@ TEST_CASE("replication: a message is read whole or not at all, and may grow") {
     message.requests[0].held.ranges[source] = {{{1}, {4}}, {{7}, max_sequence_number}};
     message.replies = {{8, {{{0x303}, true}}, true, 0x8000'0001}};
     Buffer bytes = service::encode(message);
-    // The first version lacks the number of losses and the offer's flag.
+    // Earlier versions lack the recorded writers, and also the losses and the offer's flag.
     for (std::size_t size = 0; size < bytes.size(); ++size)
         CHECK(service::decode_sync_message(ByteView(bytes).first(size)) ==
-              (size == bytes.size() - 2 ? std::optional(message) : std::nullopt));
+              (size == bytes.size() - 1 || size == bytes.size() - 3 ? std::optional(message)
+                                                                    : std::nullopt));
     message.replies[0].offers[0].is_held = true;
+    message.replies[0].recorded = {{source, {11}}};
     message.replies[0].losses = {
         {{0x303}, service::Loss::Cause::rejected, 2, "depth", {source, {9}}, 10}};
     bytes = service::encode(message);

@@ -82,7 +82,9 @@ void Recorder::take(ServedGroup& group,
                     SourceWriter& source,
                     rtps::ReceivedSample& sample,
                     Now now) {
-    if (sample.irrelevant && !sample.too_large && sample.number <= source.stored_through)
+    if (sample.irrelevant && !sample.too_large &&
+        (sample.number <= source.stored_through ||
+         group.is_recorded_by_peer({source.source, sample.number})))
         return pass(group.handle, sample);
     if (sample.irrelevant) return skip(group, source, sample, now);
     const SampleVerdict verdict =

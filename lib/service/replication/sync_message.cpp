@@ -16,13 +16,16 @@ void sync_fields(Codec& codec, Value& v) {
     if constexpr (std::same_as<Plain, SyncMessage>) {
         codec(v.run, v.receiver_run, v.last_announcement.value, v.last_change, v.changes);
         codec(v.caught_up_with, v.requests, v.replies);
-        // The first version of the message ends here.
+        // Earlier versions of the message end at these checks.
         if (codec.has_ended()) return;
         for (auto& reply : v.replies) {
             codec(reply.losses);
             for (auto& offer : reply.offers)
                 codec(offer.is_held);
         }
+        if (codec.has_ended()) return;
+        for (auto& reply : v.replies)
+            codec(reply.recorded);
     } else if constexpr (std::same_as<Plain, GroupLoss>) {
         codec(v.writer.value, v.cause, v.samples, v.limit, v.gap, v.lifetime_ns);
     } else if constexpr (std::same_as<Plain, SyncRequest>) {

@@ -62,6 +62,7 @@ struct GroupLoss {
 struct SyncReply {
     static constexpr std::size_t most_offers = 4;
     static constexpr std::size_t most_losses = 2;
+    static constexpr std::size_t most_recorded = 4;
 
     std::uint64_t ticket{0};
     // Groups that the request does not name. Empty: the request's readers have all samples.
@@ -70,6 +71,8 @@ struct SyncReply {
     // A bit for each of the request's gaps: the sender has recorded that source without a loss.
     std::uint32_t filled_gaps{0};
     std::vector<GroupLoss> losses{};
+    // The same word as `filled_gaps` for live writers that the receiver may not have heard yet.
+    std::vector<SyncRequest::Gap> recorded{};
     friend bool operator==(const SyncReply&, const SyncReply&) = default;
 };
 

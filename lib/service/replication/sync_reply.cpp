@@ -1,5 +1,6 @@
 #include "service/replication/sync_reply.hpp"
 
+#include "discovery/peer_facts.hpp"
 #include "service/ingest/ingest.hpp"
 #include "service/replay/replay.hpp"
 
@@ -21,6 +22,7 @@ bool is_offered(const DomainParts& parts, const ServedGroup& group, const Locati
 // Whether this daemon has followed the source's writer past the gap, or to its end, without a loss.
 bool has_recorded(const DomainParts& parts, const ServedGroup& group, const SyncRequest::Gap& gap) {
     if (parts.ingest.losses().concerns(group.meta.key, gap.source)) return false;
+    if (gap.last.value > 0 && group.is_recorded_by_peer({gap.source, gap.last})) return true;
     for (const auto& [guid, writer] : group.writers) {
         if (writer.source != gap.source) continue;
         const auto status = parts.ingest_side.writer_status(guid);
@@ -40,6 +42,24 @@ std::uint32_t filled_gaps(const DomainParts& parts,
     for (std::size_t i = 0; i < request.gaps.size(); ++i)
         filled |= has_recorded(parts, group, request.gaps[i]) ? 1U << i : 0U;
     return filled;
+}
+
+// The writers that will show the peer a gap, and whose samples all preceded the peer's round.
+void add_recorded(const DomainParts& parts,
+                  const ServedGroup& group,
+                  const SyncRequest::Channel& channel,
+                  SyncReply& reply) {
+    if (parts.ingest.writers().delays(group.meta.key.topic)) return;
+    const Delivery& delivery = *parts.replay.deliveries().find(channel.writer, channel.reader);
+    const MonoTime round = delivery.readers().at(channel.reader).waiting_since;
+    for (const auto& [guid, writer] : group.writers) {
+        const auto status = parts.ingest_side.writer_status(guid);
+        if (status && status->received.value > 0 && writer.first_samples.last_arrived() < round &&
+            discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability) &&
+            !parts.ingest.losses().concerns(group.meta.key, writer.source) &&
+            reply.recorded.size() < SyncReply::most_recorded)
+            reply.recorded.push_back({writer.source, status->received});
+    }
 }
 
 bool is_held(const DomainParts& parts, const ServedGroup& group, MonoTime now) {
@@ -116,6 +136,7 @@ std::optional<SyncReply> serve_sync_request(const DomainParts& parts,
         reply.is_partial = reply.is_partial || answer == HistoryAnswer::unable;
         reply.filled_gaps |= filled_gaps(parts, *group, request);
         add_loss(parts, *group, reply);
+        if (answer == HistoryAnswer::complete) add_recorded(parts, *group, channel, reply);
     }
     return is_pending ? std::nullopt : std::optional(reply);
 }

@@ -150,6 +150,7 @@ void TopicFetch::on_reply(const SyncReply& reply) {
         is_partial_ = is_partial_ || reply.is_partial || !reply.offers.empty();
         filled_gaps_ = is_partial_ ? 0 : reply.filled_gaps;
         losses_ = reply.losses;
+        if (!is_partial_) recorded_ = reply.recorded;
         return list_numbers(Phase::verifying);
     }
     for (const GroupOffer& offer : reply.offers)
@@ -161,6 +162,11 @@ void TopicFetch::on_reply(const SyncReply& reply) {
 void TopicFetch::end_filled_losses() {
     for (ServedGroup* group : parts_.context.groups.of_topic(request_.topic)) {
         const bool is_log = group->meta.contract.history == ContractHistory::keep_all;
+        if (!is_log && !recorded_.empty()) {
+            group->recorded_by_peer.clear();
+            for (const auto& [source, last] : recorded_)
+                group->recorded_by_peer[source] = last;
+        }
         parts_.ingest.losses().end_if(group->meta.key, [&](const Loss& loss) {
             const auto gap =
                 std::ranges::find(request_.gaps, SyncRequest::Gap{loss.writer, loss.last});

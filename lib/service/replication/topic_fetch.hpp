@@ -68,7 +68,8 @@ class TopicFetch {
     Phase phase_{Phase::opening};
     std::map<EntityId, GroupOffer> offers_;
     std::map<EntityId, Target> targets_;
-    std::vector<GroupLoss> losses_;  // of the peer
+    std::vector<SyncRequest::Gap> recorded_;  // see SyncReply
+    std::vector<GroupLoss> losses_;           // of the peer
     SyncRequest request_;
     std::set<std::uint64_t> listings_;  // the tickets that the store has not answered
     SourceNumbers stored_;
