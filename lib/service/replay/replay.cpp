@@ -8,6 +8,17 @@
 
 namespace durability::service {
 
+namespace {
+
+// The group has new samples, for which the answers to its readers may wait.
+void review_answers(DeliveryTable& deliveries, const ServedGroup& group) {
+    for (Delivery* delivery : deliveries.of_group(group)) {
+        if (delivery->on_stored()) deliveries.wake(*delivery);
+    }
+}
+
+}  // namespace
+
 Replay::Replay(Context& context,
                participant::Participant& participant,
                participant::Participant& ingest,
@@ -247,9 +258,7 @@ void Replay::tick_probes(Now now) {
         const ServedGroup* const group = context_.groups.find(handle);
         if (group != nullptr && std::exchange(written_.at(handle), false)) {
             probe_readers(*group, now);
-            for (Delivery* delivery : deliveries_.of_group(*group)) {
-                if (delivery->on_stored()) deliveries_.wake(*delivery);
-            }
+            review_answers(deliveries_, *group);
             next_probe_.set(handle, after(now.mono, Timing::unreachable));
         } else {
             written_.erase(handle);
