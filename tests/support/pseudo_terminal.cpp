@@ -76,11 +76,13 @@ void Screen::feed(std::string_view bytes) {
 void Screen::sequence(const std::string& sequence) {
     if (sequence == "\x1b[H") {
         row_ = column_ = 0;
+        is_drawing_ = true;
     } else if (sequence == "\x1b[K") {
         std::fill(cells_[row_].begin() + static_cast<std::ptrdiff_t>(std::min(column_, columns_)),
                   cells_[row_].end(),
                   " ");
     } else if (sequence == "\x1b[J") {
+        is_drawing_ = false;
         std::fill(cells_[row_].begin() + static_cast<std::ptrdiff_t>(std::min(column_, columns_)),
                   cells_[row_].end(),
                   " ");
@@ -190,7 +192,7 @@ bool TerminalProcess::read(std::chrono::milliseconds timeout) {
 
 bool TerminalProcess::wait_for(std::string_view text, std::chrono::milliseconds timeout) {
     const auto until = Clock::now() + timeout;
-    while (screen_.text().find(text) == std::string::npos) {
+    while (screen_.is_drawing() || screen_.text().find(text) == std::string::npos) {
         if (Clock::now() >= until) return false;
         if (!read(std::chrono::milliseconds{50}))
             return screen_.text().find(text) != std::string::npos;

@@ -24,6 +24,8 @@ class Screen {
     [[nodiscard]] bool cursor_hidden() const { return cursor_hidden_; }
     [[nodiscard]] const std::string& complaint() const { return complaint_; }
     [[nodiscard]] bool coloured() const { return coloured_; }
+    // Only a part of a frame has arrived, so the lower lines are those of the previous frame.
+    [[nodiscard]] bool is_drawing() const { return is_drawing_; }
 
   private:
     void sequence(const std::string& sequence);
@@ -36,6 +38,7 @@ class Screen {
     bool alternate_{false};
     bool cursor_hidden_{false};
     bool coloured_{false};
+    bool is_drawing_{false};
     std::string rest_;  // of a sequence or a character that is not whole
     std::string complaint_;
 };
@@ -54,7 +57,7 @@ class TerminalProcess {
     void type(std::string_view keys);
     void resize(std::size_t columns, std::size_t rows);
     void signal(int number) const;
-    // Reads until the screen holds the text; false when it does not in time.
+    // Reads until a whole frame holds the text; false when it does not in time.
     bool wait_for(std::string_view text, std::chrono::milliseconds timeout);
     // The exit status, or 1000 and the signal; -1 when it still runs after that time.
     int wait(std::chrono::milliseconds timeout);
