@@ -219,7 +219,8 @@ struct ResumeWriter {
     Guid source_writer;
     // In force for the samples that follow. Empty: the stored QoS stays, or else the group's holds.
     std::optional<WriterQos> qos{};
-    bool wants_newest{false};  // the answer has WriterResumed::newest
+    bool wants_newest{false};    // the answer has WriterResumed::newest
+    Arrival restarted_after{0};  // see Publisher::restarted_after
 };
 // The writer counts from the beginning again under the same GUID (an incarnation of its own): what
 // it sends from now on is newer than everything stored and not a duplicate of it. Nothing that it

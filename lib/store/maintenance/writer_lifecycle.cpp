@@ -21,12 +21,14 @@ constexpr std::string_view cleanup_cure = "to keep alive instances, set contract
 void find_newest(const SegmentTable& segments,
                  const Group& group,
                  WriterIndex writer,
+                 Arrival restarted_after,
                  WriterResumed& answer) {
     for (const auto& history : group.histories) {
         history->index.for_each([&](const SampleIndex::Entry& entry) {
             if (!entry.source_timestamp.valid()) return;
             const bool is_own = segments[entry.log].writer == writer;
-            const bool is_last = is_own && entry.number == answer.writer.last_safe;
+            const bool is_last = is_own && entry.number == answer.writer.last_safe &&
+                                 entry.arrival > restarted_after;
             // A later sample with a lower number shows that the last number was an earlier run's.
             if (is_own && entry.number < answer.writer.last_safe) answer.is_exact = false;
             if (is_last || (!answer.is_exact && answer.newest < entry.source_timestamp))
@@ -84,7 +86,8 @@ void WriterLifecycle::resume(const ResumeWriter& command, Arrival last_arrival, 
         answer.writer = describe(segments_, writer);
         if (command.ticket != 0 && may_be_overwritten(group, writer))
             writer.replaced.add(instance_number(group.meta.key.keyed, std::nullopt));
-        if (command.wants_newest) find_newest(segments_, group, *index, answer);
+        if (command.wants_newest)
+            find_newest(segments_, group, *index, command.restarted_after, answer);
     }
     out.push_back(answer);
 }
