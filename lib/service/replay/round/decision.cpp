@@ -31,7 +31,8 @@ void add_owed(const store::ListedSample& sample, const Round& round, Decision& d
     if (round.writer(sample.id.writer).ended_unseen) decision.unverified = sample.id.writer;
 }
 
-void add_repeat(const store::ListedSample& sample, Decision& decision) {
+void add_repeat(const store::ListedSample& sample, const Round& round, Decision& decision) {
+    if (may_overwrite_unheard(sample, round)) decision.unverified = sample.id.writer;
     add_to_send(sample, decision);
     decision.repeats.add(arrivals_of(sample));
     ++decision.resent;
@@ -68,7 +69,7 @@ void decide(std::span<const store::ListedSample> page, Round& round, Decision& d
             round.note_chosen(sample);
         } else if (verdict != Verdict::deferred && needs_repeat(sample, round)) {
             verdict = Verdict::owed;
-            add_repeat(sample, decision);
+            add_repeat(sample, round, decision);
         } else {
             add_skipped(sample, verdict, round, decision);
         }

@@ -29,7 +29,7 @@ struct Decision {
     // Only later arrivals can be newer than an owed sample and reach the reader before it.
     Arrival unordered_after{store::max_arrival};
     bool has_history{false};         // more than repeats is owed
-    std::optional<Guid> unverified;  // a source of `owed` with WriterState::ended_unseen
+    std::optional<Guid> unverified;  // a source of `owed` that an unheard writer may have outdated
 
     [[nodiscard]] std::uint64_t count(Verdict verdict) const {
         return counts.at(static_cast<std::size_t>(verdict));

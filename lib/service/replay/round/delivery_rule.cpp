@@ -22,10 +22,11 @@ Verdict judge(const store::ListedSample& sample, const Round& round) {
         return Verdict::superseded;
 
     // 3. Does a live writer send it? The daemon encodes another vendor's operation again.
-    if (round.live_sender(sample) != nullptr)
-        return round.is_understood(sample) || may_overwrite_missed(sample, round)
-                   ? Verdict::live_writer
-                   : Verdict::deferred;
+    if (round.live_sender(sample) != nullptr) {
+        if (round.is_understood(sample) || may_overwrite_missed(sample, round))
+            return Verdict::live_writer;
+        if (!round.follows_dropped_value(sample)) return Verdict::deferred;
+    }
 
     // 4. May the daemon serve in place of the writer?
     if (writer.is_withheld) return Verdict::withheld;

@@ -30,6 +30,13 @@ class HeldSamples {
     [[nodiscard]] bool holds(SequenceRange announced,
                              std::uint64_t instance,
                              SequenceNumber number) const;
+    // Whether the writer was certain to have dropped the sample.
+    [[nodiscard]] bool has_dropped(SequenceRange announced,
+                                   std::uint64_t instance,
+                                   SequenceNumber number) const {
+        return depth_.is_exact && instance != 0 &&
+               count(instance, {number, announced.last}) > depth_.at_least;
+    }
 
   private:
     using Entry = std::pair<SequenceNumber, std::uint64_t>;  // and its instance

@@ -43,6 +43,8 @@ void Round::count_stored(const store::ListedSample& sample, bool is_own) {
     const WriterShare* const share = input_.share(source);
     if (share != nullptr && share->held.contains(sample.id.number) && !has_moved)
         ++stored_of_held_[source];
+    if (share != nullptr && !share->operations_understood && sample.lifecycle == Lifecycle::data)
+        last_values_[{source, sample.instance}] = sample.id.number;
 }
 
 // Whether the sample outdates older values wherever they are in the replay. Any other sample is
@@ -148,6 +150,16 @@ const Guid* Round::live_sender(const store::ListedSample& sample) const {
 bool Round::is_understood(const store::ListedSample& sample) const {
     return sample.lifecycle == Lifecycle::data ||
            input_.shares.at(sample.id.writer).operations_understood;
+}
+
+bool Round::follows_dropped_value(const store::ListedSample& operation) const {
+    const Guid& source = operation.id.writer;
+    const auto value = last_values_.find({source, operation.instance});
+    if (value == last_values_.end() || operation.instance == 0) return false;
+    const SequenceRange history = input_.shares.at(source).history;
+    return value->second < history.first ||
+           (held_.contains(source) &&
+            held_.at(source).has_dropped(history, operation.instance, value->second));
 }
 
 bool Round::is_doubted(const store::ListedSample& sample) const {

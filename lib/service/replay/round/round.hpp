@@ -30,6 +30,7 @@ class Round {
     // Frees the memory that only the search needs.
     void end_search() {
         held_.clear();
+        last_values_.clear();
         chosen_.clear();
     }
 
@@ -62,6 +63,9 @@ class Round {
     [[nodiscard]] const Guid* live_sender(const store::ListedSample& sample) const;
     // Whether the reader understands the sample as its live_sender(), which must exist, encodes it.
     [[nodiscard]] bool is_understood(const store::ListedSample& sample) const;
+    // Whether the operation follows a value that its live writer has dropped. That writer then
+    // sends no value that could undo the operation.
+    [[nodiscard]] bool follows_dropped_value(const store::ListedSample& operation) const;
     // Whether the end of its writer has disposed the value's instance, which must stay disposed.
     [[nodiscard]] bool is_write_dispose(const store::ListedSample& sample) const;
     // Whether the reader takes only the newest value, and may have a newer one when the sample
@@ -98,6 +102,8 @@ class Round {
     std::map<std::tuple<Guid, SequenceNumber, Timestamp>, Arrival> other_copies_;
     // By source and instance, the arrival of the last value that an autodispose follows.
     std::map<std::pair<Guid, std::uint64_t>, Arrival> autodisposed_values_;
+    // By source and instance, the last value of the writers whose operations the reader misreads.
+    std::map<std::pair<Guid, std::uint64_t>, SequenceNumber> last_values_;
 
     // From the second pass, the last value of each series; see follows_chosen().
     std::map<std::uint64_t, OrderedValue> chosen_;

@@ -60,7 +60,9 @@ bool RoundInput::needs_survey() const {
         gaps.unheard_after != 0 || has_contested_disposes() || !reader.contested.empty() ||
         reader.contestable_through != 0)
         return true;
-    return rule.drops_older() && (writers.size() > 1 || reader.has_other_input || rule.is_one_map);
+    const auto is_misread = [](const auto& share) { return !share.second.operations_understood; };
+    return rule.drops_older() && (writers.size() > 1 || reader.has_other_input || rule.is_one_map ||
+                                  std::ranges::any_of(shares, is_misread));
 }
 
 bool RoundInput::judges_runs_alike(ArrivalRange span) const {

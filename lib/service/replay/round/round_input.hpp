@@ -42,12 +42,12 @@ struct ReaderHistory {
 // The writer of stored samples, as it concerns one reader.
 struct WriterState {
     GroupHandle group{0};
-    WallTime group_written{};    // see ServedGroup::last_written
-    bool is_live{false};         // false also for a writer that does not answer probes
-    bool is_copy{false};         // the samples came from a router or another daemon
-    bool is_foreign{false};      // the reader could not have discovered the writer
-    bool has_other_type{false};  // than the reader, which the daemon sends none of its samples
-    bool is_withheld{false};     // crash cover does not serve the writer's samples
+    WallTime group_written{};          // see ServedGroup::last_written
+    bool is_live{false};               // false also for a writer that does not answer probes
+    bool is_copy{false};               // the samples came from a router or another daemon
+    bool is_foreign{false};            // the reader could not have discovered the writer
+    bool has_other_type{false};        // the type hashes differ, so the daemon sends no sample
+    bool is_withheld{false};           // crash cover does not serve the writer's samples
     SequenceNumber copied_through{0};  // only the samples up to this one are copies
     WriterClock clock{WriterClock::unknown};
     bool is_observed{false};    // see rules/observed_groups.hpp
