@@ -51,6 +51,21 @@ bool is_about_to_send(const LateReader& reader) {
            reader.state == State::recording;
 }
 
+// A reader that is catching up buffers what is sent to its siblings, and delivers that when its own
+// GAP arrives. The GAP is sent once all siblings have begun.
+bool may_buffer_older(const Delivery& delivery,
+                      const LateReader& reader,
+                      const rtps::ReplayWriter& writer) {
+    if (reader.state != LateReader::State::done || !reader.wants_history()) return false;
+    bool overhears = false;
+    for (const auto& [guid, sibling] : delivery.readers()) {
+        if (sibling.state < LateReader::State::sending) return false;
+        overhears = overhears || may_overhear(reader, sibling);
+    }
+    const auto status = overhears ? writer.status(reader.data.guid) : std::nullopt;
+    return status && status->begun && !status->complete;
+}
+
 // Whether the sample is a disposed row of a table, which a live writer would never show as alive.
 bool is_disposed_value(const store::ReadSample& sample,
                        const LateReader& reader,
@@ -125,7 +140,9 @@ Arrival PayloadFetcher::last_in_order(const Delivery& delivery, const Guid& read
             // A sample for one reader of a Cyclone DDS process can reach the others too.
             if (guid != reader && !(one.shares_position() && one.knows_us)) continue;
             if (is_about_to_send(one)) return 0;
-            const auto next = facts_.replay_writer(other.group()).first_unacknowledged(guid);
+            const rtps::ReplayWriter& writer = facts_.replay_writer(other.group());
+            if (may_buffer_older(other, one, writer)) return 0;
+            const auto next = writer.first_unacknowledged(guid);
             last = std::ranges::min(last, next.value_or(last), {}, rank);
         }
     }
