@@ -4,6 +4,7 @@
 #include "sim/world.hpp"
 
 #include "service/replication/sync_message.hpp"
+#include "wire/parameter_value.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -494,6 +495,28 @@ TEST_CASE("replication: a writer that is heard only after a rolling reboot has l
     CHECK(world.is_incomplete(1) == writes_meanwhile);
 }
 
+TEST_CASE("replication: a daemon with less depth does not vouch for a writer's history") {
+    const std::uint64_t depth = GENERATE(1U, 3U);
+    Servers world;
+    world.applications_describe_types = true;
+    world.config.default_contract = {.depth = depth};
+    world.start_daemon(0);
+    Application& talker = world.start_application(vendor::eclipse);
+    ModelWriter& writer = world.matched_writer(
+        talker, {.durability = DurabilityKind::transient, .depth = 1, .keyed = true});
+    world.config.default_contract = {.depth = 3};
+    for (int sample = 0; sample < 4; ++sample) {
+        world.change(talker, writer, {1});
+        world.run(1s);
+    }
+    world.start_daemon(1);
+    world.cut(talker, 1);
+    world.run(3s);
+    world.restore(talker, 1);
+    world.run(30s);
+    CHECK(world.is_incomplete(1) == (depth == 1));
+}
+
 TEST_CASE("replication: two daemons that fetch from each other at once end with the same log") {
     const int pause_ms = GENERATE(range(10, 200, 20));
     CAPTURE(pause_ms);
@@ -602,6 +625,22 @@ TEST_CASE("replication: no reader is answered without a sample, while daemons fa
     }
 }
 
+TEST_CASE("replication: the largest message fits into USER_DATA") {
+    using service::SyncMessage;
+    using service::SyncReply;
+    const service::SyncRequest::Gap gap{{}, max_sequence_number};
+    SyncReply reply{.ticket = UINT64_MAX, .filled_gaps = UINT32_MAX};
+    reply.recorded.assign(SyncReply::most_recorded, gap);
+    reply.losses.assign(SyncReply::most_losses,
+                        {{UINT32_MAX}, {}, UINT64_MAX, std::string(32, 'x'), gap, INT64_MAX});
+    SyncMessage message{UINT64_MAX, UINT64_MAX, max_sequence_number, UINT64_MAX};
+    message.caught_up_with = INT64_MAX;
+    message.replies.assign(SyncMessage::most_requests, reply);
+    CHECK(service::encode(message).size() + SyncMessage::most_request_bytes +
+              SyncMessage::most_change_bytes <
+          wire::StringLimits{}.octets);
+}
+
 TEST_CASE("replication: a message is read whole or not at all, and may grow") {
     const Guid source{{{1, 2, 3}}, {0x102}};
     service::SyncMessage message{1, 2, {3}, 4, {"map", "jobs"}, 0};
@@ -609,13 +648,15 @@ TEST_CASE("replication: a message is read whole or not at all, and may grow") {
     message.requests[0].held.ranges[source] = {{{1}, {4}}, {{7}, max_sequence_number}};
     message.replies = {{8, {{{0x303}, true}}, true, 0x8000'0001}};
     Buffer bytes = service::encode(message);
-    // Earlier versions lack the recorded writers, and also the losses and the offer's flag.
+    // Earlier versions lack the depth and the recorded writers, and also the losses and the offer's
+    // flag.
     for (std::size_t size = 0; size < bytes.size(); ++size)
         CHECK(service::decode_sync_message(ByteView(bytes).first(size)) ==
-              (size == bytes.size() - 1 || size == bytes.size() - 3 ? std::optional(message)
-                                                                    : std::nullopt));
+              (size == bytes.size() - 11 || size == bytes.size() - 13 ? std::optional(message)
+                                                                      : std::nullopt));
     message.replies[0].offers[0].is_held = true;
     message.replies[0].recorded = {{source, {11}}};
+    message.replies[0].depth = 5;
     message.replies[0].losses = {
         {{0x303}, service::Loss::Cause::rejected, 2, "depth", {source, {9}}, 10}};
     bytes = service::encode(message);

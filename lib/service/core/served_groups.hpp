@@ -155,8 +155,6 @@ struct ServedGroup {
     };
     std::map<Guid, Oversized> oversized;
     MissedSamples missed;
-    // By source: up to this number, another daemon had no loss and has sent all that it retains.
-    std::map<Guid, SequenceNumber> recorded_by_peer;
     RestartLoop restarts;  // written by SourceTable
     // Late readers wait until then, because samples wait for their ruling. Set by OwnerWatch.
     MonoTime undecided_until{MonoTime::min()};
@@ -168,10 +166,6 @@ struct ServedGroup {
     // The group has only withheld samples and no writer, so it gives way too.
     [[nodiscard]] bool is_spent() const {
         return is_hidden && writers.empty() && returning.empty();
-    }
-    [[nodiscard]] bool is_recorded_by_peer(const SampleId& id) const {
-        const auto last = recorded_by_peer.find(id.writer);
-        return last != recorded_by_peer.end() && id.number <= last->second;
     }
     // A writer of that source GUID is discovered and within its lease.
     [[nodiscard]] bool has_writer_of(const Guid& source) const;

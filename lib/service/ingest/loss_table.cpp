@@ -301,7 +301,15 @@ std::uint64_t LossTable::dismiss(const std::string& topic) {
 }
 
 void LossTable::on_group_removed(const GroupKey& key) {
+    recorded_by_peer_.erase(key);
     if (groups_.size() > most_orphaned_losses) clear(key);
+}
+
+bool LossTable::is_recorded_by_peer(const GroupKey& key, const SampleId& id) const {
+    const auto sources = recorded_by_peer_.find(key);
+    if (sources == recorded_by_peer_.end()) return false;
+    const auto last = sources->second.find(id.writer);
+    return last != sources->second.end() && id.number <= last->second;
 }
 
 const Loss* LossTable::find(const GroupKey& key, const SampleId& last) const {

@@ -37,6 +37,11 @@ class LossTable {
     void add(const ServedGroup& group, const store::SamplesDropped& dropped, Now now);
     // Another daemon has sent the group's history, which lacks these samples.
     void add_inherited(const ServedGroup& group, Loss loss, Now now);
+    // Another daemon has recorded each source up to that number without a loss, and has sent all
+    // that the group would retain of it. Replaces the earlier list.
+    void on_recorded_by_peer(const GroupKey& key, std::map<Guid, SequenceNumber> sources) {
+        recorded_by_peer_[key] = std::move(sources);
+    }
     // Raises SampleLost, after the fetch if other daemons may still fill the recorded loss.
     void report_lost(const ServedGroup& group,
                      const SourceWriter& writer,
@@ -64,6 +69,8 @@ class LossTable {
 
     // The recorded loss of that sample, which a writer skips again for each run of the daemon.
     [[nodiscard]] const Loss* find(const GroupKey& key, const SampleId& last) const;
+    // Whether the sample is no loss if its writer skips it; see on_recorded_by_peer().
+    [[nodiscard]] bool is_recorded_by_peer(const GroupKey& key, const SampleId& id) const;
     // Whether any of the group's lost samples may be of the source.
     [[nodiscard]] bool concerns(const GroupKey& key, const Guid& source) const;
     [[nodiscard]] std::vector<const Loss*> of_topic(const std::string& topic) const;
@@ -100,6 +107,7 @@ class LossTable {
     const SourceTable& sources_;
     std::map<GroupKey, Entry> groups_;
     std::map<GroupKey, Unreported> unreported_;  // the groups whose report waits for a fetch
+    std::map<GroupKey, std::map<Guid, SequenceNumber>> recorded_by_peer_;
     MonoTime expiry_due_{MonoTime::min()};
 };
 

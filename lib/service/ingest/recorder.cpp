@@ -84,7 +84,7 @@ void Recorder::take(ServedGroup& group,
                     Now now) {
     if (sample.irrelevant && !sample.too_large &&
         (sample.number <= source.stored_through ||
-         group.is_recorded_by_peer({source.source, sample.number})))
+         losses_.is_recorded_by_peer(group.meta.key, {source.source, sample.number})))
         return pass(group.handle, sample);
     if (sample.irrelevant) return skip(group, source, sample, now);
     const SampleVerdict verdict =

@@ -25,7 +25,7 @@ void sync_fields(Codec& codec, Value& v) {
         }
         if (codec.has_ended()) return;
         for (auto& reply : v.replies)
-            codec(reply.recorded);
+            codec(reply.recorded, reply.depth);
     } else if constexpr (std::same_as<Plain, GroupLoss>) {
         codec(v.writer.value, v.cause, v.samples, v.limit, v.gap, v.lifetime_ns);
     } else if constexpr (std::same_as<Plain, SyncRequest>) {

@@ -71,8 +71,12 @@ struct SyncReply {
     // A bit for each of the request's gaps: the sender has recorded that source without a loss.
     std::uint32_t filled_gaps{0};
     std::vector<GroupLoss> losses{};
-    // The same word as `filled_gaps` for live writers that the receiver may not have heard yet.
+    // Live writers that the receiver may not have discovered yet. The sender has recorded each
+    // without a loss, up to that number.
     std::vector<SyncRequest::Gap> recorded{};
+    // The least KEEP_LAST depth of the groups behind `filled_gaps` and `recorded`. A receiver that
+    // keeps more may still lack samples.
+    std::uint64_t depth{UINT64_MAX};
     friend bool operator==(const SyncReply&, const SyncReply&) = default;
 };
 
@@ -80,7 +84,7 @@ struct SyncMessage {
     static constexpr std::size_t most_requests = 16;
     // Bounds that keep the whole message below wire::StringLimits::octets.
     static constexpr std::size_t most_request_bytes = 9'000;
-    static constexpr std::size_t most_change_bytes = 3'000;
+    static constexpr std::size_t most_change_bytes = 2'400;
 
     std::uint64_t run{0};           // of the sender; see ServiceAnnouncement
     std::uint64_t receiver_run{0};  // that the rest is about

@@ -21,8 +21,10 @@ bool is_offered(const DomainParts& parts, const ServedGroup& group, const Locati
 
 // Whether this daemon has followed the source's writer past the gap, or to its end, without a loss.
 bool has_recorded(const DomainParts& parts, const ServedGroup& group, const SyncRequest::Gap& gap) {
-    if (parts.ingest.losses().concerns(group.meta.key, gap.source)) return false;
-    if (gap.last.value > 0 && group.is_recorded_by_peer({gap.source, gap.last})) return true;
+    const LossTable& losses = parts.ingest.losses();
+    if (losses.concerns(group.meta.key, gap.source)) return false;
+    if (gap.last.value > 0 && losses.is_recorded_by_peer(group.meta.key, {gap.source, gap.last}))
+        return true;
     for (const auto& [guid, writer] : group.writers) {
         if (writer.source != gap.source) continue;
         const auto status = parts.ingest_side.writer_status(guid);
@@ -134,9 +136,14 @@ std::optional<SyncReply> serve_sync_request(const DomainParts& parts,
         const HistoryAnswer answer = send_history(parts, channel, history);
         is_pending = is_pending || answer == HistoryAnswer::pending;
         reply.is_partial = reply.is_partial || answer == HistoryAnswer::unable;
-        reply.filled_gaps |= filled_gaps(parts, *group, request);
         add_loss(parts, *group, reply);
+        const std::uint32_t filled = filled_gaps(parts, *group, request);
+        reply.filled_gaps |= filled;
+        const std::size_t recorded = reply.recorded.size();
         if (answer == HistoryAnswer::complete) add_recorded(parts, *group, channel, reply);
+        if ((filled != 0 || reply.recorded.size() > recorded) &&
+            group->meta.contract.history == ContractHistory::keep_last)
+            reply.depth = std::min(reply.depth, group->meta.contract.depth);
     }
     return is_pending ? std::nullopt : std::optional(reply);
 }

@@ -148,9 +148,7 @@ void TopicFetch::on_reply(const SyncReply& reply) {
     if (phase_ != Phase::requested || reply.ticket != request_.ticket) return;
     if (reply.offers.empty() || offers_.size() + reply.offers.size() > most_channels) {
         is_partial_ = is_partial_ || reply.is_partial || !reply.offers.empty();
-        filled_gaps_ = is_partial_ ? 0 : reply.filled_gaps;
-        losses_ = reply.losses;
-        if (!is_partial_) recorded_ = reply.recorded;
+        reply_ = reply;
         return list_numbers(Phase::verifying);
     }
     for (const GroupOffer& offer : reply.offers)
@@ -158,22 +156,26 @@ void TopicFetch::on_reply(const SyncReply& reply) {
     phase_ = Phase::opening;
 }
 
-// A log needs every number. Under KEEP_LAST some are replaced by now, so the peer's word counts.
+// A log needs every number. Under KEEP_LAST some are replaced by now, so it is enough that a peer
+// with at least the same depth has had no loss.
 void TopicFetch::end_filled_losses() {
+    std::map<Guid, SequenceNumber> recorded;
+    for (const auto& [source, last] : reply_.recorded)
+        recorded[source] = last;
     for (ServedGroup* group : parts_.context.groups.of_topic(request_.topic)) {
-        const bool is_log = group->meta.contract.history == ContractHistory::keep_all;
-        if (!is_log && !recorded_.empty()) {
-            group->recorded_by_peer.clear();
-            for (const auto& [source, last] : recorded_)
-                group->recorded_by_peer[source] = last;
-        }
+        const Contract& contract = group->meta.contract;
+        const bool is_log = contract.history == ContractHistory::keep_all;
+        const bool is_complete =
+            !is_partial_ && (is_log ? UINT64_MAX : contract.depth) <= reply_.depth;
+        if (is_complete && !is_log && !recorded.empty())
+            parts_.ingest.losses().on_recorded_by_peer(group->meta.key, recorded);
         parts_.ingest.losses().end_if(group->meta.key, [&](const Loss& loss) {
             const auto gap =
                 std::ranges::find(request_.gaps, SyncRequest::Gap{loss.writer, loss.last});
             if (!loss.is_gap() || gap == request_.gaps.end()) return false;
             const auto place = static_cast<unsigned>(gap - request_.gaps.begin());
-            const bool is_vouched =
-                (filled_gaps_ >> place & 1U) != 0 && (!is_log || loss.samples == 0);
+            const bool is_vouched = is_complete && (reply_.filled_gaps >> place & 1U) != 0 &&
+                                    (!is_log || loss.samples == 0);
             const bool is_stored =
                 loss.samples > 0 && stored_.contains(loss.writer, {loss.first, loss.last});
             if (!is_vouched && !is_stored) return false;
@@ -194,7 +196,7 @@ void TopicFetch::hold_copies() {
 
 // A daemon that had a history of its own knows best what that lacks.
 void TopicFetch::inherit_losses(Now now) {
-    for (const GroupLoss& told : losses_) {
+    for (const GroupLoss& told : reply_.losses) {
         const auto target = targets_.find(told.writer);
         if (target == targets_.end()) continue;
         const std::set<Guid>& earlier = target->second.earlier_authors;

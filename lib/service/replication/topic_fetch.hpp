@@ -68,12 +68,10 @@ class TopicFetch {
     Phase phase_{Phase::opening};
     std::map<EntityId, GroupOffer> offers_;
     std::map<EntityId, Target> targets_;
-    std::vector<SyncRequest::Gap> recorded_;  // see SyncReply
-    std::vector<GroupLoss> losses_;           // of the peer
     SyncRequest request_;
+    SyncReply reply_;                   // the final one
     std::set<std::uint64_t> listings_;  // the tickets that the store has not answered
     SourceNumbers stored_;
-    std::uint32_t filled_gaps_{0};
     bool is_partial_{false};
     bool is_stalled_{false};
     std::uint64_t progress_{0};
