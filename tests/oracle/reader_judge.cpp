@@ -381,14 +381,24 @@ class ReaderJudge {
     }
 
     // The daemon answers for a writer that it does not keep only where that one changes a kept
-    // instance. Values that expire push the others out of the depth, and leave nothing kept.
+    // instance. Stored values that expire push those of their group out of the depth, and leave
+    // nothing kept.
     [[nodiscard]] bool is_owed(const History& history) const {
-        int expired = 0;
+        History expired;
         for (auto at = history.rbegin(); at != history.rend(); ++at) {
             const std::size_t one = *at;
             if (!model_.is_kept(one)) continue;
-            if (is_due(one)) return true;
-            if (model_.is_value(one) && model_.expires(one) && ++expired == topic_.depth) break;
+            const Writer& writer = model_.writer_of(one);
+            const auto replacements = std::ranges::count_if(expired, [&](std::size_t later) {
+                const Writer& other = model_.writer_of(later);
+                return other.durability == writer.durability &&
+                       other.partitions == writer.partitions;
+            });
+            if (is_due(one) && (topic_.depth == keep_all || replacements < topic_.depth))
+                return true;
+            if (model_.is_value(one) && model_.expires(one) && model_.received(one) != never &&
+                model_.is_of_owner(one) != Answer::no)
+                expired.push_back(one);
         }
         return false;
     }
