@@ -114,7 +114,7 @@ class Generator {
         story_.scenario.readers.push_back(endpoint_of(vendor));
         if (vendor == Vendor::fast_dds) fast_dds_readers_.insert(index);
         // As the manual says; see vendor_test.cpp.
-        if (vendor == Vendor::fast_dds && (topic().is_exclusive || story_.plot == Plot::alarms))
+        if (vendor == Vendor::fast_dds && topic().depth == 1)
             story_.scenario.readers.back().depth = 2;
         add(Action::start_reader, index);
         return index;

@@ -44,6 +44,18 @@ std::optional<std::size_t> samples_at_answer(const test::Process& reader) {
         lines.begin(), answer, [](const std::string& line) { return line.starts_with("SAMPLE "); });
 }
 
+// How a reader without an answer has ended, or else its stacks if gdb is installed.
+std::string backtrace_of(test::Process& program) {
+    if (const auto ended = program.wait(0ms))
+        return fmt::format(
+            "a reader has ended with status {}, signal {}\n", ended->status, ended->signal);
+    test::Process gdb(
+        {"gdb",
+         {"-batch", "-nx", "-p", std::to_string(program.pid()), "-ex", "thread apply all bt"},
+         {"DEBUGINFOD_URLS="}});
+    return gdb.wait(program_timeout).value_or(test::Ended{}).status == 0 ? gdb.output() : "";
+}
+
 class Player {
   public:
     Player(const Story& story, std::chrono::seconds timeout) : story_(story), timeout_(timeout) {}
@@ -66,6 +78,10 @@ class Player {
             findings_.push_back({Flaw::program_failed, error.what()});
         }
         if (findings_.empty()) return {};
+        for (std::size_t reader = 0; story_.has_daemon && reader < peers_.readers(); ++reader) {
+            if (!samples_at_answer(peers_.reader(reader)))
+                trace_ += backtrace_of(peers_.reader(reader));
+        }
         if (daemons() > 1 && world(1).has_daemon())
             earlier_runs_ += "--- daemon 1\n" + world(1).daemon().output();
         return {findings_, trace_ + earlier_runs_ + peers_.logs()};

@@ -163,6 +163,35 @@ TEST_CASE("stories: a second dispose erases the unread one of a Fast DDS reader 
           (depth == 2));
 }
 
+TEST_CASE("stories: a sample behind a gap hides the unread one of a Fast DDS reader of depth 1") {
+    const int depth = GENERATE(1, 2);
+    const interop::World world;
+    const auto reader = world.subscriber(interop::Vendor::fastdds,
+                                         {"--type",
+                                          "keyed",
+                                          "--history",
+                                          "keep_last:" + std::to_string(depth),
+                                          "--lazy",
+                                          "--max-message-size",
+                                          "4000"});
+    const auto write = [&](const char* operations, const char* sizes) {
+        return world.publisher(
+            interop::Vendor::fastdds,
+            {"--type", "keyed", "--ops", operations, "--sizes", sizes, "--wait-matched", "1"});
+    };
+    const auto first = write("w1", "100");
+    REQUIRE(interop::not_acknowledged(*first).empty());
+    const auto second = write("w2", "100,8000,100");
+    REQUIRE(interop::not_acknowledged(*second).empty());
+    // The sample of key 3 is too large for the reader, so that of key 1 waits behind it.
+    second->write_line("ops w3 w1");
+    second->write_line("write 0");
+    REQUIRE(second->wait_line("WRITTEN 3", interop::patience));
+    REQUIRE(interop::not_acknowledged(*write("w4", "100")).empty());
+    reader->write_line("exit");
+    CHECK(interop::summaries(*reader).at(0).valid == (depth == 1 ? 2 : 3));
+}
+
 TEST_CASE("stories: a Cyclone DDS standby sends a new reader what a crashed reader has missed") {
     const interop::World world;
     const auto options = [](interop::Words words) {
