@@ -13,7 +13,8 @@ using namespace std::chrono_literals;
 constexpr Time delivery_time = 100ms;
 // A reader still takes a crashed writer for the owner for at most this time.
 constexpr Time owner_lease = 20s;
-// A Cyclone DDS lease of 10 s may have begun some seconds before the crash.
+// A Cyclone DDS lease may have begun some seconds before the crash.
+constexpr Time whole_lease = 10s;
 constexpr Time shortest_lease = 6s;
 
 // An autodispose lies between its value and the next operation.
@@ -173,7 +174,10 @@ class ReaderJudge {
     [[nodiscard]] bool revives(const Sample& sample) const {
         const std::size_t value = sample.operation;
         const WriterRecord& writer = model_.record_of_writer(value);
-        const Time noticed = writer.life.to + (writer.has_crashed ? shortest_lease : Time{});
+        // The value itself has renewed the lease.
+        const Time expiry =
+            std::max(writer.life.to + shortest_lease, model_.written(value) + whole_lease);
+        const Time noticed = writer.has_crashed ? expiry : writer.life.to;
         const auto is_missed = [&](const Period& down) {
             return down.overlaps({noticed, noticed});
         };
