@@ -362,9 +362,18 @@ bool Participant::replaced(const discovery::RemoteParticipant& owner) const {
 }
 
 void Participant::end_probes_of_replaced() {
+    if (probes_.empty()) return;
+    // replaced() walks all participants, so it is asked only where two have one port number.
+    const auto port_of = [](const discovery::RemoteParticipant& remote) {
+        return remote.user->locators.empty() ? 0U : remote.user->locators.front().port;
+    };
+    std::unordered_map<std::uint32_t, std::size_t> users;
+    for (const auto& [prefix, remote] : spdp_.participants())
+        ++users[port_of(remote)];
     for (auto probe = probes_.begin(); probe != probes_.end();) {
         const discovery::RemoteParticipant* owner = spdp_.find(probe->first.prefix);
-        if (owner == nullptr || !replaced(*owner) || may_have_exited(probe->first, probe->second)) {
+        if (owner == nullptr || users[port_of(*owner)] < 2 || !replaced(*owner) ||
+            may_have_exited(probe->first, probe->second)) {
             ++probe;
             continue;
         }

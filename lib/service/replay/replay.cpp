@@ -4,6 +4,7 @@
 #include "service/replay/writer_history.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 namespace durability::service {
@@ -125,9 +126,13 @@ void Replay::on_writer_ended(const EndedWriter& ended, Now now) {
     probe_readers(*ended.group, now);
     // Until the lease of a crashed writer ends, each probe reports the crash again.
     const bool is_news = reported_crashes_.insert(ended.writer).second;
-    std::erase_if(reported_crashes_, [this](const Guid& writer) {
+    const auto is_gone = [this](const Guid& writer) {
         return context_.groups.of_writer(writer) == nullptr;
-    });
+    };
+    // A sweep at each doubling of the set keeps the cost of many crashes linear.
+    if (is_news && std::has_single_bit(reported_crashes_.size()))
+        std::erase_if(reported_crashes_, is_gone);
+    if (is_gone(ended.writer)) reported_crashes_.erase(ended.writer);
     if ((is_news || !reported_crashes_.contains(ended.writer)) &&
         ended.group->authors.contains(ended.source))
         tell_daemons(*ended.group);
