@@ -163,6 +163,7 @@ void Settling::on_answer(const Guid& writer, SequenceRange held, MonoTime now) {
 void Settling::on_end(const ReaderScope& scope, const EndedWriter& ended) {
     if (const auto pair = pairs_.find(ended.writer); pair != pairs_.end()) {
         pair->second.on_end(ended, doubts_);
+        if (ended.has_exited && scope.decider().has_windows()) last_exit_ = scope.now;
         if (ended.is_unheard) unheard_.on_unheard_end(ended.last_heard);
         if (is_beside_remote_reader(scope, pair->second))
             unheard_.suspect(ended.writer, ended.has_exited ? ended.last_heard : MonoTime::max());
@@ -324,7 +325,8 @@ void Settling::begin_order_check(MonoTime now) {
 MonoTime Settling::answers_until(const ReaderScope& scope, bool catches_up) const {
     const MonoTime start = scope.reader.waiting_since;
     const Duration limit = scope.timing.writer_answer;
-    MonoTime until = MonoTime::min();
+    // A goodbye can overtake the writer's last sample, which the reader may have.
+    MonoTime until = after(std::min(last_exit_, after(start, limit)), Timing::probe_answer);
     for (const auto& [writer, pair] : pairs_) {
         if (pair.answer() == Pair::Answer::none) continue;
         // A steady writer's next sample makes a repeat of its last one needless.

@@ -134,8 +134,9 @@ class Settling {
     std::set<Guid> disposers_;  // the sources whose disposes were sent since all was settled
     // The writers that the last order check did not know, or of which it lacked samples.
     std::set<Guid> unchecked_;
-    MonoTime served_{MonoTime::min()};  // when the reader last acknowledged values of the daemon
-    std::set<std::uint64_t> replayed_;  // see Reordering
+    MonoTime served_{MonoTime::min()};     // when the reader last acknowledged values of the daemon
+    std::set<std::uint64_t> replayed_;     // see Reordering
+    MonoTime last_exit_{MonoTime::min()};  // of a writer that matched the reader
     MonoTime silent_since_{MonoTime::max()};
     bool has_record_{false};
     // The reader was reachable for the arrivals up to this one. It lags, to spare the disk.
