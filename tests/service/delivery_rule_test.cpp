@@ -324,6 +324,17 @@ TEST_CASE("what a live writer has sent is promised no more") {
     CHECK(decision.promised.empty());
 }
 
+TEST_CASE("a repeat that may overwrite an unheard writer's value is reported") {
+    const bool is_unheard = GENERATE(false, true);
+    Reader reader = Reader(ArrivalSet{}).with(1, {});
+    reader.rule.kind = Kind::newest_only;
+    reader.reader.doubts.order.unknown_after = 0;
+    reader.gaps.unheard_after = is_unheard ? 5 : 0;
+    const Decision decision = reader.search({Stored(5, 1, 5)});
+    CHECK(decision.repeats == ArrivalSet{{5, 5}});
+    CHECK(decision.unverified.has_value() == is_unheard);
+}
+
 TEST_CASE("a history is looked through first where later samples count") {
     Reader reader = new_reader().with(1, {});
     reader.rule.kind = Kind::newest_only;
