@@ -264,7 +264,8 @@ void Delivery::start_deciding(LateReader& reader, MonoTime now) {
     reader.request.spares_sibling =
         reader.request.is_resend_only && has_stricter_sibling(reader, readers_);
     reader.request.repeats_at_once =
-        (reader.request.is_resend_only || (reader.shares_position() && readers_.size() > 1)) &&
+        (reader.request.is_resend_only || !reader.location.is_on_this_machine() ||
+         (reader.shares_position() && readers_.size() > 1)) &&
         reader.needs_repeats() && !reader.rule.drops_older();
     if (reader.request.is_resend_only)
         reader.request.sibling_since = oldest_sibling_with_depth(reader, readers_);
