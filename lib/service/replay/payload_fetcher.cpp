@@ -56,7 +56,10 @@ bool is_about_to_send(const LateReader& reader) {
 bool may_buffer_older(const Delivery& delivery,
                       const LateReader& reader,
                       const rtps::ReplayWriter& writer) {
-    if (reader.state != LateReader::State::done || !reader.wants_history()) return false;
+    const bool acknowledges =
+        reader.data.qos.reliability == ReliabilityKind::reliable && !reader.types_may_differ;
+    if (reader.state != LateReader::State::done || !reader.wants_history() || !acknowledges)
+        return false;
     bool overhears = false;
     for (const auto& [guid, sibling] : delivery.readers()) {
         if (sibling.state < LateReader::State::sending) return false;
