@@ -27,6 +27,15 @@ std::string summary_of(const Decision& decision) {
     return fmt::format("{}", fmt::join(parts, "; "));
 }
 
+// An outage could prevent a later repeat. But an early one must not overtake the older samples that
+// its live writer still has to send.
+bool repeats_before_outage(const LateReader& reader) {
+    return !reader.location.is_on_this_machine() &&
+           std::ranges::all_of(reader.settling.pairs(), [](const auto& entry) {
+               return entry.second.held().last <= entry.second.held().first;
+           });
+}
+
 Event order_unverified(const LateReader& reader, std::string writer, std::string effect) {
     return make_event(EventKind::OrderUnverified,
                       {{"topic", reader.data.topic},
@@ -264,7 +273,7 @@ void Delivery::start_deciding(LateReader& reader, MonoTime now) {
     reader.request.spares_sibling =
         reader.request.is_resend_only && has_stricter_sibling(reader, readers_);
     reader.request.repeats_at_once =
-        (reader.request.is_resend_only || !reader.location.is_on_this_machine() ||
+        (reader.request.is_resend_only || repeats_before_outage(reader) ||
          (reader.shares_position() && readers_.size() > 1)) &&
         reader.needs_repeats() && !reader.rule.drops_older();
     if (reader.request.is_resend_only)
