@@ -561,6 +561,19 @@ TEST_CASE("replication: a writer's exit just after a new server's start does not
     CHECK(world.daemon(1).events_of(EventKind::TopicIncomplete) == 0);
 }
 
+TEST_CASE("replication: a dead daemon is no stalled reader of a new group") {
+    Servers world;
+    world.start_daemon(0);
+    world.start_daemon(1);
+    Application& talker = world.start_application(vendor::eclipse);
+    world.write(world.matched_writer(talker), 1);
+    world.sync();
+    world.end_daemon(Ending::killed, 1);
+    world.write(world.matched_writer(talker, {.durability = DurabilityKind::persistent}), 1);
+    world.run(20s);
+    CHECK(world.daemon(0).events_of(EventKind::ReaderStalled) == 0);
+}
+
 TEST_CASE("replication: answers cost an uninvolved node no packet") {
     const auto datagrams = [](const EndpointChoice& choice) {
         Servers world;

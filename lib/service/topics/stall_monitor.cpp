@@ -35,13 +35,16 @@ Stall outstanding_of(const discovery::EndpointData& writer,
     return {};
 }
 
-// The lease will tell of a process that has been silent since its writer was matched.
+// Such a process may have crashed, which its lease will tell.
+bool is_silent_since(const discovery::RemoteParticipant* owner, MonoTime since) {
+    return owner != nullptr && !owner->is_listed &&
+           owner->heard <= after(since, stall_check_interval);
+}
+
 bool may_have_crashed(const discovery::RemoteParticipant* owner,
                       const rtps::WriterStatus& status,
                       MonoTime matched) {
-    return owner != nullptr && !owner->is_listed &&
-           owner->heard <= after(matched, stall_check_interval) && !status.heartbeat_seen &&
-           status.samples == 0;
+    return is_silent_since(owner, matched) && !status.heartbeat_seen && status.samples == 0;
 }
 
 Stall outstanding_of(Wait wait, const rtps::ReplayWriter::ReaderStatus& status) {
@@ -137,8 +140,11 @@ void StallMonitor::check_readers(Watches& before, Now now) {
             if (!status) continue;
             const Key key{guid, name.writer};
             Watch& watch = renew(before, key, status->progress, now.mono);
-            if (update(
-                    watch, outstanding_of(delivery.waits_for(reader, now.mono), *status), now.mono))
+            const Wait wait = delivery.waits_for(reader, now.mono);
+            if ((reader.is_daemon() || wait == Wait::announcement) &&
+                is_silent_since(observed_.replay.spdp().find(guid.prefix), watch.since))
+                continue;
+            if (update(watch, outstanding_of(wait, *status), now.mono))
                 report(EventKind::ReaderStalled, reader.data.topic, key, now);
             if (!watch.stall.reason.empty()) stalled_readers_.emplace(name.writer, key);
         }
