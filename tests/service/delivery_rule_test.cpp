@@ -3,6 +3,7 @@
 #include "service/replay/round/delivery_rule.hpp"
 
 #include "model/rtps_time.hpp"
+#include "service/replay/replay_sample.hpp"
 #include "service/replay/waiting.hpp"
 #include "service/round_fixture.hpp"
 
@@ -333,6 +334,21 @@ TEST_CASE("a repeat that may overwrite an unheard writer's value is reported") {
     const Decision decision = reader.search({Stored(5, 1, 5)});
     CHECK(decision.repeats == ArrivalSet{{5, 5}});
     CHECK(decision.unverified.has_value() == is_unheard);
+}
+
+TEST_CASE("the variants of a timestamp differ on the wire, and not in nanoseconds") {
+    const auto nanosecond = [](std::uint64_t fraction) { return fraction * 1'000'000'000 >> 32U; };
+    for (std::uint64_t fraction = 0; fraction < UINT32_MAX - 5; fraction += 4'294'961) {
+        std::set<Timestamp> variants;
+        for (unsigned variant = 0; variant < 4; ++variant) {
+            const Timestamp varied =
+                vary_timestamp({7, static_cast<std::uint32_t>(fraction)}, variant);
+            REQUIRE(nanosecond(varied.fraction) == nanosecond(fraction));
+            variants.insert(varied);
+        }
+        REQUIRE(variants.size() == 4);
+    }
+    CHECK_FALSE(vary_timestamp(invalid_timestamp, 1).valid());
 }
 
 TEST_CASE("a history is looked through first where later samples count") {

@@ -1,6 +1,7 @@
 #include "service/replay/payload_fetcher.hpp"
 
 #include "discovery/peer_facts.hpp"
+#include "service/peers/peer_services.hpp"
 #include "service/replay/replay_sample.hpp"
 #include "service/replay/shared_position.hpp"
 #include "service/replay/writer_history.hpp"
@@ -88,6 +89,23 @@ bool may_overwrite(const store::ReadSample& sample,
         return !sample.meta.coherent_set && !reader.decision.repeats.contains(sample.arrival) &&
                reader.rule.outdates(value, reader.round.value_of(listed_of(sample, 0)));
     });
+}
+
+// An EXCLUSIVE reader of Fast DDS 3 fails an assertion if a new owner's sample has the timestamp of
+// an unread one. So the daemon's copy differs from the writer's, and from that of the daemon that
+// was heard last; see vary_timestamp(). At depth 1, the unread sample is evicted first.
+unsigned timestamp_variant(const LateReader& reader, const participant::Participant& own) {
+    if (reader.data.qos.ownership != OwnershipKind::exclusive ||
+        (!reader.asked && reader.data.qos.history == History{HistoryKind::keep_last, 1}))
+        return 0;
+    unsigned variant = 3;
+    MonoTime last_heard = MonoTime::min();
+    for (const auto& [prefix, other] : own.spdp().participants()) {
+        if (other.heard <= last_heard || !is_service(own, prefix, ServiceRole::replay)) continue;
+        last_heard = other.heard;
+        variant = own.prefix() < prefix ? 1 : 2;
+    }
+    return variant;
 }
 
 // Whether the reader may have had the sample, from the daemon or from its writer.
@@ -201,6 +219,7 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
     const LateReader& reader = delivery->readers().at(request.reader);
     const discovery::RemoteParticipant* owner = participant_.spdp().find(request.reader.prefix);
     const bool to_fastdds_3 = owner != nullptr && discovery::is_fastdds_3(owner->data);
+    const unsigned variant = to_fastdds_3 ? timestamp_variant(reader, participant_) : 0;
     // A reader that dropped a repeat of the newest value would end with an older one.
     const bool drops_repeats = !discovery::peer_facts(reader.data.vendor).takes_repeats;
     std::vector<rtps::ReplaySample> samples;
@@ -230,6 +249,7 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
                               drops_repeats && may_be_repeat(sample, reader, group)};
         rtps::ReplaySample& replay =
             samples.emplace_back(to_replay(sample, read.bytes, group, reader.data.vendor, form));
+        replay.source_timestamp = vary_timestamp(replay.source_timestamp, variant);
         if (may_overwrite(sample, reader, missed)) {
             skipped.add(ArrivalRange{sample.arrival, sample.arrival});
             replay.available = false;

@@ -2,6 +2,7 @@
 
 #include "types/topic_keys.hpp"
 
+#include "base/invariant.hpp"
 #include "discovery/peer_facts.hpp"
 #include "wire/inline_qos.hpp"
 
@@ -88,6 +89,18 @@ bool shape_operation(const store::ReadSample& sample,
 }
 
 }  // namespace
+
+Timestamp vary_timestamp(Timestamp original, unsigned variant) {
+    constexpr std::uint64_t per_second = 1'000'000'000;
+    constexpr unsigned fractions = 4;  // of a nanosecond, at least
+    invariant(variant < fractions, "a variant stays within its nanosecond");
+    const std::uint64_t nanosecond = (original.fraction * per_second) >> 32U;
+    // The greatest fraction stands for an infinite or invalid time.
+    if (variant == 0 || nanosecond == per_second - 1) return original;
+    const std::uint64_t first = ((nanosecond << 32U) + per_second - 1) / per_second;
+    return {original.seconds,
+            static_cast<std::uint32_t>(first + (original.fraction - first + variant) % fractions)};
+}
 
 rtps::ReplaySample to_replay(const store::ReadSample& sample,
                              const std::shared_ptr<const std::vector<Buffer>>& bytes,

@@ -16,6 +16,10 @@ struct SampleForm {
     bool omits_original_writer{false};  // no PID_ORIGINAL_WRITER_INFO (fact sheet 5.2)
 };
 
+// Another fraction of the same nanosecond, which applications cannot tell from the original. Each
+// `variant` from 1 to 3 gives a different one, and 0 the original.
+[[nodiscard]] Timestamp vary_timestamp(Timestamp original, unsigned variant);
+
 // `bytes` owns the sample's payload. The result is not `available` when no such form exists.
 [[nodiscard]] rtps::ReplaySample to_replay(const store::ReadSample& sample,
                                            const std::shared_ptr<const std::vector<Buffer>>& bytes,
