@@ -91,11 +91,12 @@ bool may_overwrite(const store::ReadSample& sample,
     });
 }
 
-// An EXCLUSIVE reader of Fast DDS 3 fails an assertion if a new owner's sample has the timestamp of
+// An EXCLUSIVE reader of Fast DDS fails an assertion if a new owner's sample has the timestamp of
 // an unread one. So the daemon's copy differs from the writer's, and from that of the daemon that
 // was heard last; see vary_timestamp(). At depth 1, the unread sample is evicted first.
 unsigned timestamp_variant(const LateReader& reader, const participant::Participant& own) {
-    if (reader.data.qos.ownership != OwnershipKind::exclusive ||
+    if (reader.data.vendor != vendor::eprosima ||
+        reader.data.qos.ownership != OwnershipKind::exclusive ||
         (!reader.asked && reader.data.qos.history == History{HistoryKind::keep_last, 1}))
         return 0;
     unsigned variant = 3;
@@ -219,7 +220,7 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
     const LateReader& reader = delivery->readers().at(request.reader);
     const discovery::RemoteParticipant* owner = participant_.spdp().find(request.reader.prefix);
     const bool to_fastdds_3 = owner != nullptr && discovery::is_fastdds_3(owner->data);
-    const unsigned variant = to_fastdds_3 ? timestamp_variant(reader, participant_) : 0;
+    const unsigned variant = timestamp_variant(reader, participant_);
     // A reader that dropped a repeat of the newest value would end with an older one.
     const bool drops_repeats = !discovery::peer_facts(reader.data.vendor).takes_repeats;
     std::vector<rtps::ReplaySample> samples;
