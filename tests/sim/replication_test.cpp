@@ -661,12 +661,13 @@ TEST_CASE("replication: a message is read whole or not at all, and may grow") {
     message.requests[0].held.ranges[source] = {{{1}, {4}}, {{7}, max_sequence_number}};
     message.replies = {{8, {{{0x303}, true}}, true, 0x8000'0001}};
     Buffer bytes = service::encode(message);
-    // Earlier versions lack the depth and the recorded writers, and also the losses and the offer's
-    // flag.
+    // Earlier versions lack the depth, then the recorded writers, and then the losses and the
+    // offer's flag.
     for (std::size_t size = 0; size < bytes.size(); ++size)
         CHECK(service::decode_sync_message(ByteView(bytes).first(size)) ==
-              (size == bytes.size() - 11 || size == bytes.size() - 13 ? std::optional(message)
-                                                                      : std::nullopt));
+              (size == bytes.size() - 10 || size == bytes.size() - 11 || size == bytes.size() - 13
+                   ? std::optional(message)
+                   : std::nullopt));
     message.replies[0].offers[0].is_held = true;
     message.replies[0].recorded = {{source, {11}}};
     message.replies[0].depth = 5;

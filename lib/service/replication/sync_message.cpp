@@ -25,7 +25,10 @@ void sync_fields(Codec& codec, Value& v) {
         }
         if (codec.has_ended()) return;
         for (auto& reply : v.replies)
-            codec(reply.recorded, reply.depth);
+            codec(reply.recorded);
+        if (codec.has_ended()) return;
+        for (auto& reply : v.replies)
+            codec(reply.depth);
     } else if constexpr (std::same_as<Plain, GroupLoss>) {
         codec(v.writer.value, v.cause, v.samples, v.limit, v.gap, v.lifetime_ns);
     } else if constexpr (std::same_as<Plain, SyncRequest>) {
