@@ -271,8 +271,11 @@ void DomainService::on_replay_event(const participant::ParticipantEvent& event, 
 
 void DomainService::take_copies(Now now) {
     for (const CopiedSource& copied : ingest_->recorder().take_copied()) {
-        if (const ServedGroup* group = groups_.find(copied.group))
-            ingest_->writers().on_copied(*group, copied.source, now);
+        const ServedGroup* const group = groups_.find(copied.group);
+        if (group != nullptr && ingest_->on_copied(*group, copied.source, now)) {
+            replay_->on_writer_found(copied.source, now);
+            replay_->on_writer_unconfined(copied.source, now);
+        }
         if (copied.last_missed.value != 0) replay_->on_copied(copied);
     }
 }

@@ -43,13 +43,6 @@ struct Servers : World {
             run(200ms);
         }
     }
-    // The next start is that of a new server.
-    void replace(std::size_t which) {
-        restart_machine(which);
-        for (const std::string& path : files(which).files())
-            REQUIRE(files(which).remove(path).has_value());
-        move_daemon(which);
-    }
     ModelWriter& matched_writer(Application& talker, const EndpointChoice& choice = transient) {
         ModelWriter& writer = create_writer(talker, choice);
         run(5s);
@@ -96,7 +89,7 @@ TEST_CASE("replication: TRANSIENT data of many topics survives a rolling reboot 
     world.start_daemon(1);
     for (const std::size_t which : {0U, 1U, 0U}) {
         world.sync();
-        replaces ? world.replace(which) : world.restart_machine(which);
+        replaces ? world.replace_machine(which) : world.restart_machine(which);
         world.run(2s);
         world.start_daemon(which);
     }
@@ -209,7 +202,7 @@ TEST_CASE("replication: neither a crashed writer nor a replaced daemon delays an
     const MonoTime start = world.now().mono;
     world.end_application(talker, Ending::killed);
     world.sync();
-    world.replace(1);
+    world.replace_machine(1);
     world.start_daemon(1);
     world.sync();
     world.end_daemon(Ending::stopped, 0);
@@ -273,6 +266,7 @@ TEST_CASE("replication: a reader with a standby's older value is answered after 
 
 TEST_CASE("replication: a primary's value counts at once for a reader that it reports as matched") {
     const bool is_reported = GENERATE(false, true);
+    const bool is_reader_found_late = GENERATE(false, true);
     Servers world;
     world.start_daemon(0);
     world.start_daemon(1);
@@ -287,6 +281,7 @@ TEST_CASE("replication: a primary's value counts at once for a reader that it re
     world.write(standby);
     world.run(3s);
     Application& listener = world.start_application(vendor::eclipse);
+    if (is_reader_found_late) world.cut(listener);
     std::string reader = to_string(world.create_reader(listener, exclusive(asking, 0)).data.guid);
     REQUIRE(world.run_until([&] { return primary.matched() == 2; }, 1s));
     std::erase(reader, ':');
@@ -296,6 +291,7 @@ TEST_CASE("replication: a primary's value counts at once for a reader that it re
     if (is_reported) talker.change_writer(primary, choice);
     world.run(1ms);
     world.write(primary);
+    world.restore(listener);
     CHECK(world.run_until([&] { return world.is_answered(listener); }, 40s) == is_reported);
 }
 
@@ -460,7 +456,7 @@ TEST_CASE("replication: a loss that no daemon can fill is reported, also by a ne
     world.run(20s);
     CHECK(world.daemon(0).events_of(EventKind::SampleLost) == (is_filled ? 0 : 1));
     world.end_application(talker, Ending::farewell);
-    world.replace(1);
+    world.replace_machine(1);
     world.start_daemon(1);
     world.sync();
     CHECK(world.is_incomplete(0) == !is_filled);
@@ -497,24 +493,120 @@ TEST_CASE("replication: a writer that is heard only after a rolling reboot has l
 
 TEST_CASE("replication: a daemon with less depth does not vouch for a writer's history") {
     const std::uint64_t depth = GENERATE(1U, 3U);
+    const bool is_heard_late = GENERATE(false, true);
+    CAPTURE(depth, is_heard_late);
     Servers world;
     world.applications_describe_types = true;
     world.config.default_contract = {.depth = depth};
     world.start_daemon(0);
     Application& talker = world.start_application(vendor::eclipse);
     ModelWriter& writer = world.matched_writer(
-        talker, {.durability = DurabilityKind::transient, .depth = 1, .keyed = true});
+        talker, {.durability = DurabilityKind::transient, .depth = 1, .keyed = is_heard_late});
     world.config.default_contract = {.depth = 3};
     for (int sample = 0; sample < 4; ++sample) {
         world.change(talker, writer, {1});
         world.run(1s);
     }
     world.start_daemon(1);
-    world.cut(talker, 1);
+    if (is_heard_late) world.cut(talker, 1);
     world.run(3s);
     world.restore(talker, 1);
     world.run(30s);
     CHECK(world.is_incomplete(1) == (depth == 1));
+}
+
+TEST_CASE(
+    "replication: a backlog that the other daemon has replaced loses to a directly heard value") {
+    Servers world;
+    world.config.default_contract = {};
+    world.start_daemon(0);
+    Application& idle = world.start_application(vendor::eprosima);
+    world.write_history(idle, 1);
+    world.run(1s);
+    Application& talker = world.start_application(vendor::eprosima);
+    ModelWriter& newer = world.write_history(talker, 1);
+    world.start_daemon(1);
+    world.cut(idle, 1);
+    world.run(20s);
+    world.write(newer);
+    world.restore(idle, 1);
+    world.run(10s);
+    REQUIRE(world.daemon(1).status().topics.at(0).publishers == 2);
+    CHECK(world.daemon(1).retained().at(0).back().id.writer == newer.guid());
+    CHECK(world.daemon(1).events_of(EventKind::OrderUnverified) == 0);
+}
+
+TEST_CASE("replication: a backlog that overtakes its copy does not outdate another group's value") {
+    Servers world;
+    world.config.default_contract = {};
+    world.start_daemon(0);
+    Application& idle = world.start_application(vendor::eprosima);
+    world.write_history(idle, 1);
+    world.run(1s);
+    world.start_daemon(1);
+    world.cut(idle, 1);
+    world.cut(0, 1);
+    Application& tool = world.start_application(vendor::eclipse);
+    const Guid newer = world.write_history(tool, 1, transient).guid();
+    world.end_application(tool, Ending::farewell);
+    world.run(1s);
+    world.restore(idle, 1);
+    world.run(5s);
+    world.restore(0, 1);
+    world.sync();
+    world.end_daemon(Ending::farewell, 0);
+    const AppReader& reader = world.create_reader(world.start_application(vendor::eclipse), {});
+    world.run(15s);
+    REQUIRE(reader.count() > 0);
+    CHECK(reader.received.back().id.writer == newer);
+}
+
+TEST_CASE("replication: a daemon has caught up only when it hears the other one's live writers") {
+    const bool is_reachable = GENERATE(true, false);
+    Servers world;
+    world.start_daemon(0);
+    Application& talker = world.start_application(vendor::eclipse);
+    ModelWriter& writer = world.matched_writer(talker);
+    world.write(writer, GENERATE(0, 1));
+    world.start_daemon(1);
+    world.cut(talker, 1);
+    world.run(1s);
+    CHECK(world.daemon(0).status().other_daemons.at(0).state == SyncState::behind);
+    if (is_reachable) world.restore(talker, 1);
+    world.sync();
+    CHECK(writer.matched() == (is_reachable ? 2 : 1));
+}
+
+TEST_CASE("replication: a standby takes over during a fetch") {
+    const bool has_exited = GENERATE(true, false);
+    CAPTURE(has_exited);
+    const auto qos = [&](std::int32_t strength) {
+        EndpointChoice choice = exclusive(transient, strength);
+        choice.adjust = [has_exited, earlier = choice.adjust](discovery::EndpointData& data) {
+            earlier(data);
+            if (!has_exited) data.qos.liveliness.lease_duration = {1, 0};
+        };
+        return choice;
+    };
+    Servers world;
+    world.config.default_contract = {};
+    world.start_daemon(0);
+    world.start_daemon(1);
+    Application& primary = world.start_application(vendor::eclipse);
+    ModelWriter& owner = world.matched_writer(primary, qos(20));
+    ModelWriter& standby = world.matched_writer(world.start_application(vendor::eclipse), qos(10));
+    world.write(owner);
+    world.run(100ms);
+    world.daemon(1).store_delay = 3s;
+    world.daemon(0).start_sync(world.now());
+    world.run(10ms);
+    world.write(owner);
+    world.run(10ms);
+    world.end_application(primary, has_exited ? Ending::farewell : Ending::killed);
+    world.run(has_exited ? 10ms : 1500ms);
+    world.write(standby);
+    world.run(30s);
+    CHECK(world.daemon(0).retained().at(0).back().id.writer == standby.guid());
 }
 
 TEST_CASE("replication: two daemons that fetch from each other at once end with the same log") {
@@ -625,7 +717,7 @@ TEST_CASE("replication: no reader is answered without a sample, while daemons fa
             const std::size_t which = round % 2;
             world.end_daemon(Ending::killed, which);
             if (random() % 2 == 0) world.restart_machine(which);
-            if (random() % 3 == 0) world.replace(which);
+            if (random() % 3 == 0) world.replace_machine(which);
             world.run(random() % 3 == 0 ? 35s : 1s);
             write();
             CHECK(world.history(any_vendor()) == written);
@@ -642,7 +734,7 @@ TEST_CASE("replication: the largest message fits into USER_DATA") {
     using service::SyncMessage;
     using service::SyncReply;
     const service::SyncRequest::Gap gap{{}, max_sequence_number};
-    SyncReply reply{.ticket = UINT64_MAX, .filled_gaps = UINT32_MAX};
+    SyncReply reply{.ticket = UINT64_MAX, .filled_gaps = UINT32_MAX, .live_writers = UINT32_MAX};
     reply.recorded.assign(SyncReply::most_recorded, gap);
     reply.losses.assign(SyncReply::most_losses,
                         {{UINT32_MAX}, {}, UINT64_MAX, std::string(32, 'x'), gap, INT64_MAX});
@@ -661,13 +753,15 @@ TEST_CASE("replication: a message is read whole or not at all, and may grow") {
     message.requests[0].held.ranges[source] = {{{1}, {4}}, {{7}, max_sequence_number}};
     message.replies = {{8, {{{0x303}, true}}, true, 0x8000'0001}};
     Buffer bytes = service::encode(message);
-    // Earlier versions lack the depth, then the recorded writers, and then the losses and the
-    // offer's flag.
+    // Earlier versions lack the live writers and the offer's depth, then the reply's depth, then
+    // the
+    // recorded writers, and then the losses and the offer's flag.
+    const std::set<std::size_t> earlier_versions{2, 12, 13, 15};
     for (std::size_t size = 0; size < bytes.size(); ++size)
         CHECK(service::decode_sync_message(ByteView(bytes).first(size)) ==
-              (size == bytes.size() - 10 || size == bytes.size() - 11 || size == bytes.size() - 13
-                   ? std::optional(message)
-                   : std::nullopt));
+              (earlier_versions.contains(bytes.size() - size) ? std::optional(message)
+                                                              : std::nullopt));
+    message.replies[0].offers[0].depth = message.replies[0].live_writers = 7;
     message.replies[0].offers[0].is_held = true;
     message.replies[0].recorded = {{source, {11}}};
     message.replies[0].depth = 5;

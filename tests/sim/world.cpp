@@ -162,6 +162,7 @@ void World::end_daemon(Ending ending, std::size_t which) {
         transmit_all(host);
     }
     host.addresses = host.daemon->addresses();
+    host.addresses.are_new = false;
     host.daemon.reset();
     if (host.addresses.credentials && (ending == Ending::power_cut || ending == Ending::farewell))
         lose_keys(which);
@@ -186,6 +187,13 @@ void World::restart_machine(std::size_t which) {
     for (const std::string& path : files.files()) {
         if (path.starts_with("/run/")) REQUIRE(files.remove(path).has_value());
     }
+}
+
+void World::replace_machine(std::size_t which) {
+    restart_machine(which);
+    for (const std::string& path : files(which).files())
+        REQUIRE(files(which).remove(path).has_value());
+    move_daemon(which);
 }
 
 void World::replace_participants(std::size_t which) {

@@ -89,6 +89,8 @@ class World {
     void end_daemon(Ending ending, std::size_t which = 0);
     // The machine is started again: what lies in memory is gone.
     void restart_machine(std::size_t which = 0);
+    // The next start is that of a new server, without files.
+    void replace_machine(std::size_t which = 0);
     // Peers cannot reach its participants any more: it has others from now on.
     void replace_participants(std::size_t which = 0);
     // From its next start on the daemon is who the other one is, as a copy of its disk would be.

@@ -35,6 +35,11 @@ void AnswerBoard::greet(const GuidPrefix& participant) {
     if (processes_.try_emplace(process_of(participant)).second) unsent_.insert(participant);
 }
 
+void AnswerBoard::on_found(const GuidPrefix& participant) {
+    if (replay_.spdp().find(participant) != nullptr && processes_.contains(process_of(participant)))
+        unsent_.insert(participant);
+}
+
 AnswerBoard::Answers* AnswerBoard::answers_to(const discovery::EndpointData& endpoint) {
     const GuidPrefix& participant = endpoint.guid.prefix;
     if (!replay_.is_client(participant)) {
@@ -75,8 +80,10 @@ Buffer AnswerBoard::text_of(const Answers& answers) const {
 }
 
 void AnswerBoard::flush(MonoTime now) {
-    for (const GuidPrefix& participant : std::exchange(unsent_, {}))
-        replay_.send_message(participant, text_of(processes_.at(process_of(participant))), now);
+    for (const GuidPrefix& participant : std::exchange(unsent_, {})) {
+        if (replay_.spdp().find(participant) == nullptr) continue;
+        replay_.send_message(participant, text_of(processes_[process_of(participant)]), now);
+    }
     for (const EntityId id : std::exchange(unannounced_, {})) {
         const auto& [topic, answers] = counterparts_.at(id);
         replay_.announcer().announce(

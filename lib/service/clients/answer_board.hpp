@@ -18,6 +18,8 @@ class AnswerBoard {
 
     // Shows the participant that this daemon answers questions.
     void greet(const GuidPrefix& participant);
+    // The replay participant can send to it only from now on. Ingest may have found it earlier.
+    void on_found(const GuidPrefix& participant);
     // The replay participant must know the endpoint's participant.
     void answer(const discovery::EndpointData& endpoint,
                 std::uint64_t question,

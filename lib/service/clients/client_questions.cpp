@@ -42,11 +42,14 @@ bool ClientQuestions::note(const discovery::EndpointData& endpoint, MonoTime now
 
 void ClientQuestions::forget(const Guid& endpoint) {
     latest_.erase(endpoint);
+    match_reports_.erase(endpoint);
     open_.erase(endpoint);
 }
 
 void ClientQuestions::on_writer(const discovery::EndpointData& writer, MonoTime now) {
     if (!note(writer, now)) return;
+    if (const auto report = discovery::delivery_report_of(writer); report.until < report.from)
+        match_reports_.insert_or_assign(writer.guid, writer);
     if (const auto status = parts_.ingest_side.writer_status(writer.guid))
         parts_.replay.on_delivery_report(writer, status->received);
 }
@@ -79,6 +82,8 @@ void ClientQuestions::on_replay_event(const participant::ParticipantEvent& event
         on_reader(changed->data, now);
     } else if (const auto* lost = std::get_if<discovery::ReaderLost>(&event)) {
         forget(lost->guid);
+    } else if (const auto* peer = std::get_if<discovery::ParticipantFound>(&event)) {
+        board_.on_found(peer->data.guid.prefix);
     } else if (const auto* gone = std::get_if<discovery::ParticipantLost>(&event)) {
         if (!parts_.replay_side.spdp().knows_process(gone->process)) board_.forget(gone->process);
     }
@@ -131,6 +136,9 @@ std::string_view ClientQuestions::judge_reader(const Guid& guid,
         location.is_confined && now < heard) {
         due_ = std::min(due_, heard);
         return {};
+    }
+    for (const auto& [source, writer] : match_reports_) {
+        if (writer.topic == reader->topic) parts_.replay.on_delivery_report(writer, {});
     }
     bool is_pending = parts_.replay.deliveries().refused().contains(guid);
     bool is_unable = has_dormant_samples(parts_.topics, *reader) ||

@@ -51,6 +51,9 @@ class ClientQuestions {
     AnswerBoard board_;
     std::map<Guid, std::uint64_t> latest_;  // the number of each endpoint's last question
     std::map<Guid, Question> open_;
+    // The announcement in which an EXCLUSIVE writer has last named its matched readers. The daemon
+    // may discover those later, when the writer's next question has replaced it.
+    std::map<Guid, discovery::EndpointData> match_reports_;
     MonoTime started_{MonoTime::max()};
     MonoTime due_{MonoTime::max()};
 };

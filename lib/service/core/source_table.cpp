@@ -1,6 +1,8 @@
 #include "service/core/source_table.hpp"
 
 #include "base/invariant.hpp"
+#include "discovery/endpoint_location.hpp"
+#include "model/ros_names.hpp"
 #include "service/core/publisher_records.hpp"
 
 #include <algorithm>
@@ -444,6 +446,30 @@ bool SourceTable::is_silent(const ServedGroup& group, const SourceWriter& writer
 
 bool SourceTable::has_crashed(const Guid& source) const {
     return closed_.contains(source) && !of(source).is_live();
+}
+
+// Another run of a persistence GUID may have had other settings, so its copies prove nothing.
+Location SourceTable::corrected(Location seen, const std::string& topic, const Guid& source) const {
+    const auto is_shared = [&](const ServedGroup* group) {
+        return !group->meta.key.stays_on_host && group->authors.contains(source);
+    };
+    if (seen.is_confined && seen.is_local && seen.is_unicast_peer && !seen.has_only_loopback &&
+        of(source).copied_through.value > 0 && of(source).endpoint == Guid{} &&
+        std::ranges::any_of(context_.groups.of_topic(topic), is_shared))
+        seen.is_confined = seen.is_unicast_peer = false;
+    return seen;
+}
+
+Location SourceTable::location_of(const discovery::EndpointData& writer,
+                                  const discovery::Spdp& spdp) const {
+    return corrected(discovery::location_of(spdp, writer), parent_topic(writer.topic), writer.guid);
+}
+
+bool SourceTable::unconfine(const std::string& topic, const Guid& source) {
+    const Location location = corrected(of(source).location, topic, source);
+    if (location == of(source).location) return false;
+    update(source, [&](Publisher& publisher) { publisher.location = location; });
+    return true;
 }
 
 bool SourceTable::is_listed_after_crash(const discovery::EndpointData& writer,

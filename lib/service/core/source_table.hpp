@@ -160,6 +160,10 @@ class SourceTable {
     // The authors of all groups with that topic, type and partitions.
     [[nodiscard]] std::vector<const PublisherLife*> lives_on(const GroupKey& key) const;
     [[nodiscard]] std::vector<Guid> sources_of(const GuidPrefix& participant) const;
+    [[nodiscard]] bool has_verified_clock(const Guid& source) const {
+        return of(source).clock() == WriterClock::local ||
+               of(source).clock() == WriterClock::synchronized;
+    }
     [[nodiscard]] bool has_samples_of(const GuidPrefix& participant) const;
     // The live sources, those that a live router relays, and those returning within one boot.
     [[nodiscard]] std::set<Guid> live_sources(const std::string& topic) const;
@@ -171,6 +175,13 @@ class SourceTable {
     // daemon. Only an answer or a sample of such a writer shows that it lives.
     [[nodiscard]] bool is_listed_after_crash(const discovery::EndpointData& writer,
                                              const discovery::Spdp& spdp) const;
+
+    // A local writer seems confined until its next multicast. It is not, if another daemon has sent
+    // its samples for a group that leaves the host.
+    [[nodiscard]] Location location_of(const discovery::EndpointData& writer,
+                                       const discovery::Spdp& spdp) const;
+    // Corrects the source's row by the same rule. False: there was nothing to correct.
+    bool unconfine(const std::string& topic, const Guid& source);
 
     // What is to be looked at again. The classes that build on the table add to it, and
     // Publishers::settle() empties it.
@@ -191,6 +202,9 @@ class SourceTable {
     std::optional<PublisherLife> take_row(const Guid& source);
     void erase_records(const Guid& source, const Publisher& removed);
     [[nodiscard]] Ending ending_of(const Guid& source) const;
+    [[nodiscard]] Location corrected(Location seen,
+                                     const std::string& topic,
+                                     const Guid& source) const;
 
     Context& context_;
     bool is_first_of_boot_;

@@ -65,7 +65,7 @@ GroupKey Admission::key_for(const discovery::EndpointData& writer,
     };
     // A recorded writer stays in its group, or its samples would be stored twice.
     key.stays_on_host =
-        is_confined.value_or(discovery::location_of(spdp_, writer).is_confined) && !is_member();
+        is_confined.value_or(sources_.location_of(writer, spdp_).is_confined) && !is_member();
     split_by(&GroupKey::type_hash, type_hash_of(writer.qos), [](const GroupMeta& meta) {
         return type_hash_of(meta.qos);
     });

@@ -107,7 +107,8 @@ std::map<Guid, Guid> Ingest::on_participant_changed(const GuidPrefix& participan
         ServedGroup* const group = context_.groups.of_writer(at->first);
         if (group == nullptr) continue;
         SourceWriter& writer = group->writers.at(at->first);
-        const discovery::Location location = location_of(participant_.spdp(), at->second);
+        const discovery::Location location =
+            publishers_.sources().location_of(at->second, participant_.spdp());
         if (writer.location.is_confined && !location.is_confined && !group->meta.key.stays_on_host)
             unconfined.emplace(at->first, writer.source);
         if (std::exchange(writer.location, location) == location) continue;
@@ -117,6 +118,20 @@ std::map<Guid, Guid> Ingest::on_participant_changed(const GuidPrefix& participan
         if (!moves) on_writer_changed(at->second, now);
     }
     return unconfined;
+}
+
+bool Ingest::on_copied(const ServedGroup& group, const Guid& source, Now now) {
+    const std::string& topic = group.meta.key.topic;
+    writers_.on_copied(group, source, now);
+    const bool was_confined = publishers_.sources().unconfine(topic, source);
+    for (const ServedGroup* other : context_.groups.of_topic(topic)) {
+        if (was_confined && other->meta.key.stays_on_host && other->authors.contains(source))
+            moves_.begin(topic, source);
+    }
+    const ServedGroup* const own = context_.groups.of_writer(source);
+    if (own != nullptr && own->writers.at(source).location.is_confined)
+        std::ignore = on_participant_changed(source.prefix, now);
+    return was_confined;
 }
 
 std::vector<discovery::EndpointData> Ingest::move_writers(Now now) {

@@ -36,6 +36,8 @@ class Ingest {
     // Returns the writers that no longer seem confined and stay in their group, with their sources.
     [[nodiscard]] std::map<Guid, Guid> on_participant_changed(const GuidPrefix& participant,
                                                               Now now);
+    // Another daemon has sent samples of the source. True: they show that it is not confined.
+    [[nodiscard]] bool on_copied(const ServedGroup& group, const Guid& source, Now now);
     // Nothing: the writer was not recorded, or its end is deferred (WriterTable::defer_end()).
     std::optional<EndedWriter> on_writer_lost(const discovery::WriterLost& lost, Now now);
     void on_participant_lost(const discovery::ParticipantLost& lost) { lost_[lost.prefix] = lost; }

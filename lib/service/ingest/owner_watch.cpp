@@ -123,6 +123,20 @@ void OwnerWatch::remove_writer(ServedGroup& group, SourceWriter& writer, bool ha
     update(group, found->second, now);
 }
 
+void OwnerWatch::end_claims(const Guid& writer, WallTime exited) {
+    const ServedGroup& group = *context_.groups.of_writer(writer);
+    const auto contest = contests_.find(group.handle);
+    const SourceWriter& ended = group.writers.at(writer);
+    if (contest == contests_.end() || next_run_of(group, ended) != nullptr) return;
+    recorder_.submit();
+    // With a lease above zero, the claims still count for the earlier samples that the store
+    // defers.
+    context_.commands.emplace_back(
+        store::UpdateOwners{group.handle,
+                            contest->second.awaited.value_or(std::set<Guid>{}),
+                            {{ended.source, exited, Duration{1}, exited}}});
+}
+
 void OwnerWatch::follow_backlog(const Guid& guid, Writer& writer, MonoTime now) {
     if (!writer.backlog) return;
     Backlog& backlog = *writer.backlog;
@@ -141,6 +155,7 @@ void OwnerWatch::lapse(const ServedGroup& group,
                        const Writer& watched,
                        Now now) {
     if (!watched.lease) return;
+    flush_(group.meta.key.topic);  // or those samples would renew the claims
     writer.samples_at_lapse = writer.samples;
     store::UpdateOwners::Lapse ended{
         writer.source, now.wall, watched.lease->certain_for(), watched.seen_alive};

@@ -8,6 +8,7 @@
 #include "service/ingest/owner_lease.hpp"
 #include "service/ingest/recorder.hpp"
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -17,16 +18,27 @@ namespace durability::service {
 
 class OwnerWatch {
   public:
-    OwnerWatch(Context& context, participant::Participant& participant, Recorder& recorder)
-        : context_(context), participant_(participant), recorder_(recorder) {}
+    // Gives the store the topic's samples that wait for a fetch.
+    using Flush = std::function<void(const std::string& topic)>;
+
+    OwnerWatch(Context& context,
+               participant::Participant& participant,
+               Recorder& recorder,
+               Flush flush)
+        : context_(context),
+          participant_(participant),
+          recorder_(recorder),
+          flush_(std::move(flush)) {}
 
     // Ignores records of other kinds.
     void restore(const store::Record& record);
-    // These four ignore groups with SHARED ownership.
+    // These five ignore groups with SHARED ownership.
     void add_group(ServedGroup& group, Now now);
     void remove_group(ServedGroup& group);
     void add_writer(ServedGroup& group, const SourceWriter& writer, Now now);
     void remove_writer(ServedGroup& group, SourceWriter& writer, bool has_exited, Now now);
+    // The recorded writer has exited by that time, and is removed only later.
+    void end_claims(const Guid& writer, WallTime exited);
     // The source has no claims in the store any more.
     void forget(const Guid& source);
     void forget_all_but(const std::set<Guid>& kept);
@@ -68,6 +80,7 @@ class OwnerWatch {
     Context& context_;
     participant::Participant& participant_;
     Recorder& recorder_;
+    Flush flush_;
     std::map<GroupHandle, Contest> contests_;
     std::map<Guid, WallTime> lapsed_;  // by source, as in the records
     MonoTime due_{MonoTime::max()};

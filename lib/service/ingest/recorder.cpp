@@ -58,7 +58,7 @@ MonoTime earliest_time(const SourceWriter& source, Timestamp written, Now now) {
 
 constexpr std::size_t most_recent_copies = 4'096;
 
-// A live writer's gap is no loss as far as copies have filled it. Under KEEP_LAST, the numbers
+// A live writer's gap is no loss as far as copies have filled it. With depth 1, the numbers
 // between them are replaced. Returns whether that writer has delivered the sample too.
 bool note_copy_of_live(const participant::Participant& ingest,
                        ServedGroup& group,
@@ -70,7 +70,8 @@ bool note_copy_of_live(const participant::Participant& ingest,
         is_sent = is_sent ||
                   (status && writer.last_skipped < copy.number && copy.number <= status->received);
         if (copy.number == next(writer.stored_through) ||
-            group.meta.contract.history == ContractHistory::keep_last)
+            (group.meta.contract.history == ContractHistory::keep_last &&
+             group.meta.contract.depth == 1))
             writer.stored_through = std::max(writer.stored_through, copy.number);
     }
     return is_sent;
@@ -230,6 +231,28 @@ void Recorder::note_copy(ServedGroup& group,
     if (!group.has_writer_of(source)) relayed_.add(source);
 }
 
+void Recorder::on_fetched(ServedGroup& group, const std::map<Guid, SequenceNumber>& recorded) {
+    if (!recorded.empty()) losses_.on_recorded_by_peer(group.meta.key, recorded);
+    for (auto& [guid, writer] : group.writers) {
+        writer.stored_through =
+            std::max(writer.stored_through, publishers_.sources().of(writer.source).copied_through);
+        if (recorded.contains(guid)) rank_as_copy(group, writer, recorded.at(guid));
+    }
+}
+
+// Another daemon has recorded the writer's backlog in time, so its arrival here says nothing.
+bool Recorder::rank_as_copy(const ServedGroup& group,
+                            const SourceWriter& writer,
+                            SequenceNumber number) {
+    SourceTable& sources = publishers_.sources();
+    const SampleId id{writer.source, number};
+    if (!losses_.is_recorded_by_peer(group.meta.key, id) ||
+        discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability))
+        return false;
+    if (!sources.has_verified_clock(id.writer)) sources.on_copied(id);
+    return true;
+}
+
 std::vector<CopiedSource> Recorder::take_copied() {
     if (!batch_.empty()) return {};
     for (const CopiedSource& copied : copied_)
@@ -333,12 +356,15 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
         !group.is_outranked(source))
         group.last_value = {source.source,
                             earliest_time(source, sample.meta.source_timestamp, now)};
-    const Duration error = clock_error(group, source, sample, now.mono);
+    Duration error = clock_error(group, source, sample, now.mono);
+    if (error == infinite_duration && source.first_samples.is_catching_up() &&
+        sample.meta.id.writer == source.source && rank_as_copy(group, source, sample.number))
+        error = Duration{};
     std::vector<SampleId> rivals;
     if (sample.meta.source_timestamp.valid()) {
         const WallTime written = to_wall_time(sample.meta.source_timestamp);
         if (error == infinite_duration) {
-            check_order(group, source, written, now);
+            if (sample.number > source.stored_through) check_order(group, source, written, now);
             rivals = rivals_of(group, source, sample.meta.id.writer, now.mono);
         }
         group.last_written = std::max(group.last_written, written);

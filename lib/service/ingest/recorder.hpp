@@ -38,6 +38,8 @@ class Recorder {
     void take(ServedGroup& group, SourceWriter& source, rtps::ReceivedSample& sample, Now now);
     // Takes a sample from the replay writer of another daemon, under its original writer's name.
     void take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now now);
+    // Another daemon has sent all that the KEEP_LAST group would retain; see SyncReply::recorded.
+    void on_fetched(ServedGroup& group, const std::map<Guid, SequenceNumber>& recorded);
     // Drops the writer's incomplete coherent set, with an event.
     void abandon_set(ServedGroup& group, SourceWriter& source, std::string_view reason, Now now);
     // The writer's set lacks the part of another writer, so it is dropped when it ends.
@@ -98,6 +100,7 @@ class Recorder {
                                                   MonoTime now) const;
     // For a sample that is ordered by its arrival: reports if its timestamp disagrees.
     void check_order(const ServedGroup& group, SourceWriter& source, WallTime written, Now now);
+    bool rank_as_copy(const ServedGroup& group, const SourceWriter& writer, SequenceNumber number);
     void hold(SourceWriter& source, ServedGroup& group, SetMember member);
     void end_set(ServedGroup& group, SourceWriter& source, EndedSet ended, Now now);
     void note_live(ServedGroup& group, const SetMember& sample, bool is_late);

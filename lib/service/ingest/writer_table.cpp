@@ -40,7 +40,7 @@ SourceWriter& WriterTable::add(ServedGroup& group, const discovery::EndpointData
     // Echo readers may have acknowledged for the writer so far.
     participant_.unmatch_writer(writer.guid);
     SourceWriter& added = sources_.add_writer(
-        group, writer, discovery::location_of(participant_.spdp(), writer), now.mono);
+        group, writer, sources_.location_of(writer, participant_.spdp()), now.mono);
     sets_.add_writer(writer);
     // The writer may already be sending to the reader of another group, or of an earlier run.
     if (group.state == ServedGroup::State::opening &&
@@ -284,8 +284,9 @@ bool WriterTable::delay(ServedGroup& group,
         // A value's later gaps are only what the writer itself has replaced.
         const bool fetches = is_gap && (is_history(group) || !source.has_written);
         if (fetches) peers.fetch(topic, now.mono);
-        const bool needs_order =
-            is_history(group) || group.meta.key.ownership == OwnershipKind::exclusive;
+        const bool needs_order = is_history(group) ||
+                                 group.meta.key.ownership == OwnershipKind::exclusive ||
+                                 (!source.has_written && peers.is_fetching(topic, MonoTime::min()));
         if ((fetches || (needs_order && !delayed_.delays(topic))) &&
             peers.is_fetching(topic, now.mono))
             delayed_.delay(topic, now.mono);
@@ -308,7 +309,20 @@ void WriterTable::record(ServedGroup& group,
 }
 
 void WriterTable::record_delayed(const std::string& topic) {
-    for (auto& [sample, received] : delayed_.take(topic)) {
+    std::vector<DelayedSamples::Entry> entries = delayed_.take(topic);
+    if (entries.empty()) return;
+    std::multimap<MonoTime, Guid> exits;
+    for (const auto& [writer, end] : unmatched_.deferred()) {
+        if (end.how == Publisher::End::exit && !participant_.has_held_data(writer) &&
+            context_.groups.of_writer(writer)->meta.key.topic == topic)
+            exits.emplace(end.last_heard, writer);
+    }
+    for (auto& [sample, received] : entries) {
+        // An owner's end has waited for the fetch too, but its claims have ended with its exit.
+        for (; !exits.empty() && exits.begin()->first <= received.mono &&
+               exits.begin()->second != sample.writer;
+             exits.erase(exits.begin()))
+            owners_.end_claims(exits.begin()->second, received.wall);
         ServedGroup* const group = context_.groups.of_writer(sample.writer);
         if (invariant(group != nullptr, "a writer leaves its group after its delayed samples"))
             record(*group, group->writers.at(sample.writer), sample, received);
@@ -494,6 +508,7 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
 }
 
 void WriterTable::release(ServedGroup& group, const Guid& writer, Now now) {
+    record_delayed(group.meta.key.topic);
     participant_.unmatch_writer(writer, true);
     take_samples(now);
     SourceWriter& source = group.writers.at(writer);

@@ -44,7 +44,9 @@ class WriterTable {
           participant_(participant),
           parts_(parts),
           sources_(parts.publishers.sources()),
-          owners_(context, participant, parts.recorder) {}
+          owners_(context, participant, parts.recorder, [this](const std::string& topic) {
+              record_delayed(topic);
+          }) {}
 
     SourceWriter& add(ServedGroup& group, const discovery::EndpointData& writer, Now now);
     // Asks the store where the writer resumes. The group is open.

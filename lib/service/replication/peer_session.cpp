@@ -2,6 +2,7 @@
 
 #include "discovery/matching.hpp"
 #include "service/replay/replay.hpp"
+#include "service/replication/live_writers.hpp"
 #include "service/replication/sync_reply.hpp"
 
 namespace durability::service {
@@ -86,8 +87,15 @@ bool PeerSession::step_fetches(Now now) {
         if (fetch.is_partial()) partial_[topic] = after(now.mono, partial_fetch_retry);
         if (auto declined = fetch.declined(); !declined.empty())
             declined_[topic] = std::move(declined);
+        if (!declined_.contains(topic))
+            awaited_[topic] = {fetch.live_writers(), after(now.mono, Timing::periodic_repair)};
         fetches_.erase(std::prev(at));
     }
+    std::erase_if(awaited_, [&](const auto& entry) {
+        const auto& [topic, writers] = entry;
+        return now.mono >= writers.timeout ||
+               count_live_writers(parts_, topic, peer_).recorded >= writers.count;
+    });
     for (auto at = queue_.begin();
          at != queue_.end() && fetches_.size() < SyncMessage::most_requests;) {
         const auto& [topic, due] = *at;

@@ -23,9 +23,9 @@ class PeerSession {
 
     [[nodiscard]] std::uint64_t run() const { return run_; }
     [[nodiscard]] bool is_reachable() const;
-    // Whether the peer's topics are still to be listed or fetched.
+    // Whether the peer's topics are still to be listed or fetched, or its writers to be matched.
     [[nodiscard]] bool is_busy() const {
-        return !has_listed_ || !queue_.empty() || !fetches_.empty();
+        return !has_listed_ || !queue_.empty() || !fetches_.empty() || !awaited_.empty();
     }
     // See PeerSync.
     [[nodiscard]] bool is_fetching(const std::string& topic, MonoTime time) const;
@@ -44,6 +44,11 @@ class PeerSession {
     [[nodiscard]] std::vector<SyncRequest> open_requests() const;
     [[nodiscard]] std::vector<SyncReply> serve_requests(MonoTime now);
 
+    // The peer may record writers that this daemon cannot reach or does not keep.
+    struct AwaitedWriters {
+        std::uint32_t count{0};
+        MonoTime timeout{};
+    };
     struct Served {
         std::uint64_t own_ticket{0};
         std::optional<SyncReply> reply{};
@@ -63,7 +68,8 @@ class PeerSession {
     std::map<std::string, MonoTime> partial_;  // see TopicFetch; with the time of the next attempt
     std::map<std::string, std::set<EntityId>> declined_;  // likewise
     std::set<std::string> declined_topics_;
-    std::map<std::uint64_t, Served> served_;  // by the peer's ticket
+    std::map<std::string, AwaitedWriters> awaited_;  // by topic
+    std::map<std::uint64_t, Served> served_;         // by the peer's ticket
 };
 
 }  // namespace durability::service

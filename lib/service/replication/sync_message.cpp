@@ -9,6 +9,29 @@ namespace durability::service {
 
 namespace {
 
+// Earlier versions of the message end at these checks.
+template <class Codec, class Replies>
+void later_reply_fields(Codec& codec, Replies& replies) {
+    if (codec.has_ended()) return;
+    for (auto& reply : replies) {
+        codec(reply.losses);
+        for (auto& offer : reply.offers)
+            codec(offer.is_held);
+    }
+    if (codec.has_ended()) return;
+    for (auto& reply : replies)
+        codec(reply.recorded);
+    if (codec.has_ended()) return;
+    for (auto& reply : replies)
+        codec(reply.depth);
+    if (codec.has_ended()) return;
+    for (auto& reply : replies) {
+        codec(reply.live_writers);
+        for (auto& offer : reply.offers)
+            codec(offer.depth);
+    }
+}
+
 // The fields of each structure in their order on the wire, for both directions.
 template <class Codec, class Value>
 void sync_fields(Codec& codec, Value& v) {
@@ -16,19 +39,7 @@ void sync_fields(Codec& codec, Value& v) {
     if constexpr (std::same_as<Plain, SyncMessage>) {
         codec(v.run, v.receiver_run, v.last_announcement.value, v.last_change, v.changes);
         codec(v.caught_up_with, v.requests, v.replies);
-        // Earlier versions of the message end at these checks.
-        if (codec.has_ended()) return;
-        for (auto& reply : v.replies) {
-            codec(reply.losses);
-            for (auto& offer : reply.offers)
-                codec(offer.is_held);
-        }
-        if (codec.has_ended()) return;
-        for (auto& reply : v.replies)
-            codec(reply.recorded);
-        if (codec.has_ended()) return;
-        for (auto& reply : v.replies)
-            codec(reply.depth);
+        later_reply_fields(codec, v.replies);
     } else if constexpr (std::same_as<Plain, GroupLoss>) {
         codec(v.writer.value, v.cause, v.samples, v.limit, v.gap, v.lifetime_ns);
     } else if constexpr (std::same_as<Plain, SyncRequest>) {

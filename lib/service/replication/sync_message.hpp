@@ -45,8 +45,14 @@ struct GroupOffer {
     QosDuration lifespan{infinite_qos_duration};
     DurabilityServiceQos retention{};
     bool is_held{false};  // its samples still wait for a publisher, by the rule's `hold`
+    // The values that the group keeps of an instance. 0: only SyncReply::depth tells.
+    std::uint64_t depth{0};
     friend bool operator==(const GroupOffer&, const GroupOffer&) = default;
 };
+
+[[nodiscard]] inline std::uint64_t kept_depth(const Contract& contract) {
+    return contract.history == ContractHistory::keep_all ? UINT64_MAX : contract.depth;
+}
 
 // What the history of a group lacks; see Loss.
 struct GroupLoss {
@@ -72,11 +78,12 @@ struct SyncReply {
     std::uint32_t filled_gaps{0};
     std::vector<GroupLoss> losses{};
     // Live writers that the receiver may not have discovered yet. The sender has recorded each
-    // without a loss, up to that number.
+    // without a loss, up to that number. A writer that keeps its history also has a verified clock.
     std::vector<SyncRequest::Gap> recorded{};
     // The least KEEP_LAST depth of the groups behind `filled_gaps` and `recorded`. A receiver that
     // keeps more may still lack samples.
     std::uint64_t depth{UINT64_MAX};
+    std::uint32_t live_writers{0};  // see LiveWriters
     friend bool operator==(const SyncReply&, const SyncReply&) = default;
 };
 

@@ -3,6 +3,7 @@
 #include "discovery/peer_facts.hpp"
 #include "service/ingest/ingest.hpp"
 #include "service/replay/replay.hpp"
+#include "service/replication/live_writers.hpp"
 
 namespace durability::service {
 
@@ -46,7 +47,8 @@ std::uint32_t filled_gaps(const DomainParts& parts,
     return filled;
 }
 
-// The writers that will show the peer a gap, and whose samples all preceded the peer's round.
+// The writers whose samples all preceded the peer's round. Those that will show the peer a gap come
+// first. The others will send it a backlog, which only their clocks can order.
 void add_recorded(const DomainParts& parts,
                   const ServedGroup& group,
                   const SyncRequest::Channel& channel,
@@ -56,11 +58,19 @@ void add_recorded(const DomainParts& parts,
     const MonoTime round = delivery.readers().at(channel.reader).waiting_since;
     for (const auto& [guid, writer] : group.writers) {
         const auto status = parts.ingest_side.writer_status(guid);
-        if (status && status->received.value > 0 && writer.first_samples.last_arrived() < round &&
-            discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability) &&
-            !parts.ingest.losses().concerns(group.meta.key, writer.source) &&
-            reply.recorded.size() < SyncReply::most_recorded)
-            reply.recorded.push_back({writer.source, status->received});
+        const LossTable& losses = parts.ingest.losses();
+        if (!status || status->received.value == 0 ||
+            writer.first_samples.last_arrived() >= round ||
+            losses.concerns(group.meta.key, writer.source))
+            continue;
+        const SyncRequest::Gap last{writer.source, status->received};
+        if (discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability)) {
+            reply.recorded.insert(reply.recorded.begin(), last);
+        } else if (writer.source == guid &&
+                   (parts.sources.has_verified_clock(guid) ||
+                    losses.is_recorded_by_peer(group.meta.key, {guid, last.last}))) {
+            reply.recorded.push_back(last);
+        }
     }
 }
 
@@ -120,7 +130,8 @@ std::optional<SyncReply> serve_sync_request(const DomainParts& parts,
                                     meta.key.stays_on_host,
                                     meta.qos.lifespan,
                                     meta.qos.durability_service.value_or(DurabilityServiceQos{}),
-                                    is_held(parts, *group, now)});
+                                    is_held(parts, *group, now),
+                                    kept_depth(meta.contract)});
         } else if (channel->reader != Guid{}) {
             wanted.emplace_back(group, *channel);
         }
@@ -141,10 +152,11 @@ std::optional<SyncReply> serve_sync_request(const DomainParts& parts,
         reply.filled_gaps |= filled;
         const std::size_t recorded = reply.recorded.size();
         if (answer == HistoryAnswer::complete) add_recorded(parts, *group, channel, reply);
-        if ((filled != 0 || reply.recorded.size() > recorded) &&
-            group->meta.contract.history == ContractHistory::keep_last)
-            reply.depth = std::min(reply.depth, group->meta.contract.depth);
+        if (filled != 0 || reply.recorded.size() > recorded)
+            reply.depth = std::min(reply.depth, kept_depth(group->meta.contract));
     }
+    reply.recorded.resize(std::min(reply.recorded.size(), SyncReply::most_recorded));
+    if (!is_pending) reply.live_writers = count_live_writers(parts, request.topic, peer).discovered;
     return is_pending ? std::nullopt : std::optional(reply);
 }
 

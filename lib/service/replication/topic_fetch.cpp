@@ -106,6 +106,9 @@ void TopicFetch::list_numbers(Phase next) {
     parts_.ingest.recorder().submit();
     for (const ServedGroup* group : parts_.context.groups.of_topic(request_.topic)) {
         if (group->state != ServedGroup::State::open) continue;
+        // A copy from another host shows that its writer only seems confined.
+        if (group->meta.key.stays_on_host && !parts_.replay_side.spdp().location_of(peer_).is_local)
+            continue;
         const std::uint64_t ticket = *listings_.insert(parts_.context.next_ticket()).first;
         parts_.context.commands.emplace_back(store::ListSamples{.ticket = ticket,
                                                                 .group = group->handle,
@@ -156,6 +159,15 @@ void TopicFetch::on_reply(const SyncReply& reply) {
     phase_ = Phase::opening;
 }
 
+std::uint64_t TopicFetch::depth_at_peer(const GroupKey& key) const {
+    std::optional<std::uint64_t> depth;
+    for (const auto& [id, target] : targets_) {
+        if (target.key == key && offers_.contains(id) && offers_.at(id).depth != 0)
+            depth = std::min(depth.value_or(UINT64_MAX), offers_.at(id).depth);
+    }
+    return depth.value_or(reply_.depth);
+}
+
 // A log needs every number. Under KEEP_LAST some are replaced by now, so it is enough that a peer
 // with at least the same depth has had no loss.
 void TopicFetch::end_filled_losses() {
@@ -166,9 +178,8 @@ void TopicFetch::end_filled_losses() {
         const Contract& contract = group->meta.contract;
         const bool is_log = contract.history == ContractHistory::keep_all;
         const bool is_complete =
-            !is_partial_ && (is_log ? UINT64_MAX : contract.depth) <= reply_.depth;
-        if (is_complete && !is_log && !recorded.empty())
-            parts_.ingest.losses().on_recorded_by_peer(group->meta.key, recorded);
+            !is_partial_ && kept_depth(contract) <= depth_at_peer(group->meta.key);
+        if (is_complete && !is_log) parts_.ingest.recorder().on_fetched(*group, recorded);
         parts_.ingest.losses().end_if(group->meta.key, [&](const Loss& loss) {
             const auto gap =
                 std::ranges::find(request_.gaps, SyncRequest::Gap{loss.writer, loss.last});

@@ -36,6 +36,7 @@ class TopicFetch {
     [[nodiscard]] bool is_partial() const { return is_partial_; }
     // The peer's replay writers whose samples this daemon does not keep.
     [[nodiscard]] std::set<EntityId> declined() const;
+    [[nodiscard]] std::uint32_t live_writers() const { return reply_.live_writers; }
 
   private:
     enum class Phase : std::uint8_t {
@@ -57,6 +58,7 @@ class TopicFetch {
                                           Now now);
     void list_numbers(Phase next);
     void make_request();
+    [[nodiscard]] std::uint64_t depth_at_peer(const GroupKey& key) const;
     void end_filled_losses();
     void hold_copies();
     void inherit_losses(Now now);

@@ -63,6 +63,7 @@ void DeferredInput::add(std::span<const AppendBatch::Entry> entries) {
         if (entry.reports_storage) batch.report_storage();
         if (entry.is_moved) batch.mark_as_moved();
         batch.trust_timestamp(entry.clock_error);
+        batch.rank_with({entry.rivals.begin(), entry.rivals.end()});
     }
     if (entries.size() > 1) batch.join(entries.size());
     bytes_ += batch.bytes() - before;

@@ -51,9 +51,11 @@ bool outdates_late_sample(const Group& group,
         other.policies.end_of_lifespan(group.meta, stored.arrival, stored.source_timestamp) !=
             WallTime::max())
         return false;
-    // A weaker writer's later value would have lost to the sample's claim.
-    if (is_exclusive(group) && other.policies.strength(group.meta) <=
-                                   group.writers[sample.writer].policies.strength(group.meta))
+    // A weaker writer's later value would have lost to the sample's claim. A copy has no strength,
+    // and has won at the other daemon.
+    if (is_exclusive(group) && other.policies.qos() &&
+        other.policies.strength(group.meta) <=
+            group.writers[sample.writer].policies.strength(group.meta))
         return false;
     const auto includes_stored = [&](const SampleId& first) {
         return first.writer == other.guid && first.number <= stored.number;
