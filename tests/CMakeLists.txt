@@ -59,7 +59,7 @@ endfunction()
 
 # One folder per layer, and the suites above them; a folder has its own CMakeLists.txt.
 foreach(folder support base model wire types rtps discovery security participant store config service net control exchange
-               daemon tools fleet oracle sim refusal acceptance fault fuzz lint golden package released)
+               daemon tools fleet oracle stories sim refusal acceptance fault fuzz lint golden package released)
     if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
         add_subdirectory(${folder})
     endif()

@@ -6,7 +6,7 @@ if(NOT TARGET durabilityd)
 endif()
 
 file(GLOB_RECURSE harness CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
-set(libraries durability::service durability::state durability_oracle durability_test_keystore peer_common
+set(libraries durability::service durability::state durability_stories durability_test_keystore peer_common
     nlohmann_json::nlohmann_json PkgConfig::LIBLZ4)
 set(quick_programs durabilityd durabilityctl peer_cyclone peer_fastdds ros_node_cyclone ros_node_fastdds hot_standby order_log)
 if(TARGET durability-fleet)

@@ -53,6 +53,19 @@ class CycloneWriter final : public Writer {
         return refusal(
             durability_wait_until_stored_by(&service_, daemons, DDS_MSECS(timeout.count())));
     }
+    std::optional<std::size_t> application_readers() override {
+        std::array<dds_instance_handle_t, 64> handles{};
+        dds_get_matched_subscriptions(writer_, handles.data(), handles.size());
+        std::size_t count = 0;
+        for (const dds_instance_handle_t handle : handles) {
+            dds_builtintopic_endpoint_t* const reader =
+                dds_get_matched_subscription_data(writer_, handle);
+            if (reader == nullptr) continue;
+            if (!durability_detail_stores(&service_, reader)) ++count;
+            dds_builtintopic_free_endpoint(reader);
+        }
+        return count;
+    }
 
   private:
     static std::string refusal(dds_return_t code) {

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -65,6 +66,8 @@ class Writer {
     // The waits of the application header. Each answers an empty string, or why not.
     virtual std::string wait_service(std::chrono::milliseconds timeout) = 0;
     virtual std::string wait_stored(std::chrono::milliseconds timeout, std::size_t daemons) = 0;
+    // The matched readers that are no daemon's. Nothing: the vendor does not tell.
+    virtual std::optional<std::size_t> application_readers() { return std::nullopt; }
 };
 
 class Reader {

@@ -54,6 +54,7 @@ pub:   --node NAME (of ROS 2; said in ros_discovery_info)  --late-node NAME (Cyc
        then from stdin: write N | dispose K | unregister K | ops OPS | wait_acks | exit
        --burst N (without end, each burst waited for)  from stdin: pause | resume | exit
        (a pause begins after one more burst)
+       from stdin, for Cyclone DDS: wait_readers N (until so many are matched, without the daemons)
 sub:   --expect N (valid samples, per reader)  --settle S  --stay
        --latencies (a line for each sample, with the time since its source timestamp)
        --lazy (takes nothing before it is told to exit)

@@ -84,6 +84,14 @@ class Publication {
         emit("SERVICE");
     }
 
+    void wait_readers(std::size_t wanted) {
+        const auto deadline = Clock::now() + options_.timeout;
+        while (writer_.application_readers().value_or(wanted) < wanted) {
+            if (Clock::now() > deadline) check("wait_readers", "timeout");
+            std::this_thread::sleep_for(std::chrono::milliseconds{10});
+        }
+    }
+
     void wait_stored(std::size_t daemons) {
         check("wait_stored", writer_.wait_stored(options_.timeout, daemons));
         emit(fmt::format("STORED {}", written_));
@@ -199,6 +207,8 @@ bool obey(const std::string& line, Publication& publication, Writer& writer) {
         publication.wait_acks();
     } else if (order == "wait_service") {
         publication.wait_service();
+    } else if (order == "wait_readers") {
+        publication.wait_readers(argument);
     } else if (order == "wait_stored") {
         publication.wait_stored(std::max(argument, 1U));
     } else if (!order.empty()) {

@@ -125,6 +125,7 @@ class Application {
     void say(ModelWriter& writer, Buffer payload, Now now) {
         writer.say(std::move(payload), now, out_);
     }
+    void assert_liveliness(ModelWriter& writer) { writer.assert_liveliness(out_); }
     void end_set(ModelWriter& writer, Now now) { writer.end_set(now, out_); }
     void relay(ModelWriter& writer, const SampleId& id, Now now) { writer.relay(id, now, out_); }
     void dispose(ModelWriter& writer, std::int64_t instance, Now now) {

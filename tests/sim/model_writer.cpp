@@ -45,6 +45,22 @@ bool ModelWriter::matched_by(const GuidPrefix& process) const {
                                [&](const auto& entry) { return entry.first.prefix == process; });
 }
 
+std::vector<Guid> ModelWriter::readers() const {
+    std::vector<Guid> matched;
+    matched.reserve(remotes_.size());
+    for (const auto& [reader, remote] : remotes_)
+        matched.push_back(reader);
+    return matched;
+}
+
+void ModelWriter::assert_liveliness(rtps::Outbox& out) {
+    for (const auto& [reader, remote] : remotes_) {
+        wire::Heartbeat heartbeat = next_heartbeat(reader);
+        heartbeat.final = heartbeat.liveliness = true;
+        out.heartbeat(remote.destination, heartbeat);
+    }
+}
+
 std::int64_t ModelWriter::write(Now now, rtps::Outbox& out, std::size_t size) {
     Stored sample{make_payload(last_ + 1, size), to_timestamp(now.wall), {}};
     wire::InlineQos qos;
@@ -261,7 +277,7 @@ void ModelWriter::on_nack_frag(const Guid& reader,
     });
 }
 
-void ModelWriter::send_heartbeat(const Guid& reader, Remote& remote, Now now, rtps::Outbox& out) {
+wire::Heartbeat ModelWriter::next_heartbeat(const Guid& reader) {
     wire::Heartbeat heartbeat;
     heartbeat.reader = reader.entity;
     heartbeat.writer = data_.guid.entity;
@@ -269,6 +285,11 @@ void ModelWriter::send_heartbeat(const Guid& reader, Remote& remote, Now now, rt
     heartbeat.first = SequenceNumber{data_.vendor == vendor::opendds ? 1 : first()};
     heartbeat.last = SequenceNumber{last_};
     heartbeat.count = ++count_;
+    return heartbeat;
+}
+
+void ModelWriter::send_heartbeat(const Guid& reader, Remote& remote, Now now, rtps::Outbox& out) {
+    wire::Heartbeat heartbeat = next_heartbeat(reader);
     heartbeat.final = remote.base > last_;
     out.heartbeat(remote.destination, heartbeat);
     remote.delay =

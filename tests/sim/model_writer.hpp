@@ -56,6 +56,7 @@ class ModelWriter {
     // Sends the change in the form of the writer's vendor. The history loses an unregistered
     // instance once every reader has acknowledged that.
     std::int64_t change(const InstanceChange& change, Now now, rtps::Outbox& out);
+    void assert_liveliness(rtps::Outbox& out);
     // Takes over the history and the numbers of an earlier writer.
     void restore(const ModelWriter& earlier);
     [[nodiscard]] bool holds(std::int64_t number) const { return history_.contains(number); }
@@ -69,6 +70,7 @@ class ModelWriter {
     [[nodiscard]] bool all_acknowledged() const;
     [[nodiscard]] std::size_t matched() const { return remotes_.size(); }
     [[nodiscard]] bool matched_by(const GuidPrefix& process) const;
+    [[nodiscard]] std::vector<Guid> readers() const;
 
     void match(const discovery::EndpointData& reader,
                rtps::DestinationPtr destination,
@@ -114,6 +116,7 @@ class ModelWriter {
                        const std::pair<const std::int64_t, Stored>& sample,
                        std::uint32_t fragment,
                        rtps::Outbox& out);
+    [[nodiscard]] wire::Heartbeat next_heartbeat(const Guid& reader);
     void send_heartbeat(const Guid& reader, Remote& remote, Now now, rtps::Outbox& out);
     void evict_beyond_depth(std::uint8_t instance);
     void forget_acknowledged();

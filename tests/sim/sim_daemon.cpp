@@ -10,6 +10,28 @@
 #include <cstdlib>
 
 namespace durability::test {
+namespace {
+
+void trace_command(const store::Command& command, const service::EventLog& log) {
+    if (const auto* const gone = std::get_if<store::WriterGone>(&command))
+        log.on_trace(fmt::format("group {}: {} is gone {}",
+                                 gone->group,
+                                 to_string(gone->source_writer),
+                                 gone->disposes_after ? "with autodispose" : ""));
+    const auto* const append = std::get_if<store::Append>(&command);
+    if (append == nullptr) return;
+    constexpr std::array kinds{"sample", "mark", "begin"};
+    for (const store::AppendBatch::Entry& entry : append->batch.entries()) {
+        const bool is_copy = entry.must_be_newest;
+        log.on_trace(fmt::format("group {}: {} {} {}",
+                                 entry.group,
+                                 is_copy ? "copy" : kinds.at(static_cast<std::size_t>(entry.kind)),
+                                 to_string(is_copy ? entry.meta.id.writer : entry.transport_writer),
+                                 (is_copy ? entry.meta.id.number : entry.transport_number).value));
+    }
+}
+
+}  // namespace
 
 SimDaemon::SimDaemon(FaultyFileSystem& files,
                      Config config,
@@ -49,8 +71,10 @@ void SimDaemon::begin_service(service::DomainOptions options, store::Inventory i
     if (std::getenv("DURABILITYD_SIM_TRACE") != nullptr) {
         options.config.log.level = LogLevel::trace;
         events_.on_trace = [this](std::string_view line) {
-            fmt::print(
-                "{} ms {}\n", now_.mono.time_since_epoch() / std::chrono::milliseconds{1}, line);
+            fmt::print("{} ms {}: {}\n",
+                       now_.mono.time_since_epoch() / std::chrono::milliseconds{1},
+                       addresses_.host_name,
+                       line);
         };
         events_.on_trace("the service starts");
     }
@@ -148,6 +172,7 @@ std::optional<rtps::Transmit> SimDaemon::next_transmit(service::Side side) {
 void SimDaemon::take_commands(Now now) {
     while (store::Command* command = service_->front_command()) {
         if (digest_) digest_->add(*command);
+        if (events_.on_trace) trace_command(*command, events_);
         waiting_.push_back({after(now.mono, store_delay), std::move(*command)});
         service_->pop_command();
     }

@@ -116,6 +116,14 @@ bool SimNetwork::route_on_bridge(Machine from,
     return has_listener || !has_host;
 }
 
+MonoTime SimNetwork::after_stall(Machine from, Machine to, MonoTime now) {
+    if (stalls.longest == Duration{}) return now;
+    MonoTime& until = stalled_until_[{from, to}];
+    if (until <= now && happens(stalls.probability))
+        until = now + delay({.max_delay = stalls.longest});
+    return std::max(now, until);
+}
+
 bool SimNetwork::route(
     Machine from, std::uint32_t source, const Locator& to, const Buffer& datagram, MonoTime now) {
     if (is_on_bridge(source)) return route_on_bridge(from, to, datagram, now);
@@ -135,7 +143,8 @@ bool SimNetwork::route(
         if (!is_local && (via_loopback || !host_link.is_up)) continue;
         if (cut_.contains({from, machine})) continue;
         ++counters_.sent;
-        under_way_.emplace(std::pair{now + (is_local ? local_delay : host_link.delay), serial_++},
+        const MonoTime sent = after_stall(from, machine, now);
+        under_way_.emplace(std::pair{sent + (is_local ? local_delay : host_link.delay), serial_++},
                            Arrival{machine,
                                    from,
                                    datagram,

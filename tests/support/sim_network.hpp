@@ -83,8 +83,10 @@ class SimNetwork {
     [[nodiscard]] MonoTime next_arrival() const;
     [[nodiscard]] const Counters& counters() const { return counters_; }
 
-    // --- Hosts. Datagrams between sockets ignore LinkConditions and draw no random numbers, so the
-    // traffic of one socket has no influence on that of another. cut() applies.
+    // --- Hosts. Datagrams between sockets ignore LinkConditions. Without `stalls` they draw no
+    // random
+    // numbers, so the traffic of one socket has no influence on that of another. cut() applies.
+
     void bind(Machine machine, const Socket& socket) { sockets_[machine] = socket; }
     void close(Machine machine) { sockets_.erase(machine); }
     [[nodiscard]] std::vector<std::uint16_t> open_ports(std::uint32_t host) const;
@@ -100,11 +102,18 @@ class SimNetwork {
         bool is_up{true};
         Duration delay{std::chrono::microseconds{500}};
     } host_link;
+    // Busy processes: a datagram waits at random, and with it the later ones between the two
+    // sockets.
+    struct Stalls {
+        double probability{0.0};
+        Duration longest{};
+    } stalls;
 
   private:
     bool route_on_bridge(Machine from, const Locator& to, const Buffer& datagram, MonoTime now);
     void carry(Machine from, Machine to, const Buffer& datagram, MonoTime now);
     [[nodiscard]] const LinkConditions& conditions(Machine from, Machine to) const;
+    [[nodiscard]] MonoTime after_stall(Machine from, Machine to, MonoTime now);
     [[nodiscard]] bool happens(double probability);
     [[nodiscard]] bool loses(const LinkConditions& link, std::size_t datagram_size);
     [[nodiscard]] Duration delay(const LinkConditions& link);
@@ -115,6 +124,7 @@ class SimNetwork {
     std::set<std::pair<Machine, Machine>> cut_;
     std::vector<std::vector<Locator>> machines_;
     std::map<Machine, Socket> sockets_;
+    std::map<std::pair<Machine, Machine>, MonoTime> stalled_until_;
     // Ordered by arrival, then by the order of sending.
     std::map<std::pair<MonoTime, std::uint64_t>, Arrival> under_way_;
     std::uint64_t serial_{0};

@@ -210,6 +210,8 @@ class Player {
         };
         if (!test::wait_until(is_matched, program_timeout))
             throw std::runtime_error(fmt::format("w{} is not matched", writer));
+        // That count includes a replaced daemon until its lease ends.
+        if (story_.has_two_daemons) tell(writer, fmt::format("wait_readers {}", running_readers_));
     }
 
     void operate(const oracle::Operation& operation) const {
@@ -263,13 +265,10 @@ class Player {
                 status.retained_samples += group.at("retained_samples").get<std::size_t>();
             }
         }
-        for (const auto& reader : answer.at("readers")) {
-            const std::string reason = reader.value("reason", "");
-            auto state = reader.at("state").get<std::string>();
-            if (reason.find("still checking") != std::string::npos) state = "still being checked";
-            if (state == "unserved" && reason.starts_with("served by ")) state = "left";
-            status.reader_states[reader.at("guid").get<std::string>()].insert(state);
-        }
+        for (const auto& reader : answer.at("readers"))
+            status.add_reader(reader.at("guid").get<std::string>(),
+                              reader.at("state").get<std::string>(),
+                              reader.value("reason", ""));
         status.events = events_in(earlier_runs_ + world(daemon).daemon().output());
         return status;
     }

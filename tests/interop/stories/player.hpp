@@ -1,7 +1,7 @@
 // Plays a story with the real daemon, on the testbed and with the peers of the oracle.
 #pragma once
 
-#include "judge.hpp"
+#include "stories/judge.hpp"
 
 namespace stories {
 

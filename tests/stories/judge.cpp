@@ -1,4 +1,4 @@
-#include "judge.hpp"
+#include "stories/judge.hpp"
 
 #include <fmt/format.h>
 
@@ -232,6 +232,12 @@ class Judge {
 };
 
 }  // namespace
+
+void Status::add_reader(const std::string& guid, std::string state, const std::string& reason) {
+    if (reason.find("still checking") != std::string::npos) state = "still being checked";
+    if (state == "unserved" && reason.starts_with("served by ")) state = "left";
+    reader_states[guid].insert(std::move(state));
+}
 
 Findings judge(const Story& story, const Observation& observation) {
     return Judge(story, observation).findings();

@@ -2,7 +2,7 @@
 // code with the daemon or the application headers, and excuses nothing.
 #pragma once
 
-#include "story.hpp"
+#include "stories/story.hpp"
 
 #include <map>
 #include <set>
@@ -26,6 +26,8 @@ struct Status {
     std::size_t publishers{0};
     std::size_t retained_samples{0};
     std::set<std::string> events;
+
+    void add_reader(const std::string& guid, std::string state, const std::string& reason);
 };
 
 struct Observation {

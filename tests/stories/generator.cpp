@@ -1,7 +1,7 @@
 // Makes a story from a seed. The QoS is that of durabilityd-plain-dds(7), and otherwise the
 // default. Two writers change one key only one after the other, so the last operation decides its
 // state.
-#include "story.hpp"
+#include "stories/story.hpp"
 
 #include <algorithm>
 #include <functional>
