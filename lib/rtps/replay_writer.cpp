@@ -216,10 +216,10 @@ void ReplayWriter::close(const Guid& reader, std::span<const ArrivalRange> send,
             }
         }
     }
-    const bool was_settled = target->settled();
     target->close(owned, now);
     if (!owned.empty()) guard(*place.process, *target, now);
-    note_completion(*target, was_settled);
+    // The reader may have acknowledged the open numbers to an earlier run of the daemon.
+    note_completion(*target, false);
 }
 
 // The first delivery also avoids volatile readers that are not discovered yet, unless a durable

@@ -91,7 +91,8 @@ DomainService::DomainService(DomainOptions options, EventLog& events, RateLimit&
     context_.peer_sync = replication_.get();
     questions_ = std::make_unique<ClientQuestions>(parts, *replication_);
     stalls_ = std::make_unique<StallMonitor>(
-        context_, StallMonitor::Observed{ingest, replay, ingest_->gate(), replay_->deliveries()});
+        context_,
+        StallMonitor::Observed{ingest, replay, ingest_->gate(), replay_->deliveries(), sources});
     healer_ = std::make_unique<MatchHealer>(context_, ingest, *stalls_);
     deaf_ = std::make_unique<DeafPeers>(context_, ingest);
     reclaimer_ = std::make_unique<SpaceReclaimer>(

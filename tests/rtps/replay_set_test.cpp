@@ -94,6 +94,19 @@ TEST_CASE("an empty sample ends the last set where that is wanted, and counts fo
     }
 }
 
+TEST_CASE("a reader that has acknowledged its open share is complete when that is closed") {
+    ReplayUnderTest replay;
+    replay.match(reader, false);
+    replay.contents.try_emplace(11, bytes(100, 11));
+    replay.writer.prepare({{reader, {{11, 11}}, {{12, 13}}}});
+    replay.writer.begin(reader, replay.now);
+    replay.run(100ms);
+    replay.acknack(reader, 4);
+    REQUIRE(replay.writer.next_completed());
+    replay.writer.close(reader, {}, replay.now);
+    CHECK(replay.writer.next_completed());
+}
+
 TEST_CASE("with a share left open, the end comes with what is decided about that") {
     WithSets replay;
     replay.match(reader, false);

@@ -577,6 +577,106 @@ TEST_CASE("replication: a daemon has caught up only when it hears the other one'
     CHECK(writer.matched() == (is_reachable ? 2 : 1));
 }
 
+TEST_CASE("replication: a sample that has waited for a fetch loses to a newer copy") {
+    Servers world;
+    world.config.default_contract = {};
+    world.start_daemon(0);
+    Application& first = world.start_application(vendor::eprosima);
+    Application& second = world.start_application(vendor::eprosima);
+    ModelWriter& older = world.matched_writer(first, {});
+    ModelWriter& newer = world.matched_writer(second, {});
+    world.daemon(0).store_delay = 300ms;
+    world.write(newer);
+    world.start_daemon(1);
+    world.cut(second, 1);
+    REQUIRE(world.run_until([&] { return older.matched() == 2; }, 200ms));
+    world.run(20ms);
+    world.write(older);
+    world.run(20ms);
+    world.write(newer);
+    world.run(10s);
+    CHECK(world.daemon(1).retained().at(0).back().id.writer == newer.guid());
+}
+
+TEST_CASE("replication: a writer that only seems confined to a new server is passed on") {
+    Servers world;
+    world.use_hosts(2);
+    world.start_daemon(1);
+    Application& talker = world.start_application(vendor::eprosima, Placement{});
+    world.write_history(talker, 3);
+    world.run(GENERATE(5s, 6s, 7s));
+    world.start_daemon(0);
+    world.run(300ms);
+    world.end_application(talker, Ending::farewell);
+    world.sync();
+    world.replace_machine(1);
+    world.start_daemon(1);
+    world.sync();
+    for (const std::size_t which : {0U, 1U}) {
+        std::size_t samples = 0;
+        for (const auto& group : world.daemon(which).retained())
+            samples += group.size();
+        CHECK(samples == 3);
+    }
+}
+
+TEST_CASE(
+    "replication: a standby's backlog does not replace the copy of an unheard owner's value") {
+    Servers world;
+    world.config.default_contract = {};
+    world.start_daemon(0);
+    Application& standby = world.start_application(vendor::eprosima);
+    world.write_history(standby, 1, exclusive({}, 10));
+    Application& primary = world.start_application(vendor::eprosima);
+    const Guid owner = world.write_history(primary, 1, exclusive({}, 20)).guid();
+    world.start_daemon(1);
+    world.cut(primary, 1);
+    world.run(10s);
+    CHECK(world.daemon(1).retained().at(0).back().id.writer == owner);
+}
+
+TEST_CASE("replication: a crashed writer whose last samples were fetched is not stalled") {
+    Servers world;
+    world.use_hosts(2);
+    world.start_daemon(0);
+    world.start_daemon(1);
+    Application& talker = world.start_application(vendor::eprosima, Placement{1});
+    ModelWriter& writer = world.write_history(talker, 1);
+    world.cut(talker, 0);
+    world.write(writer);
+    world.run(10ms);
+    world.restore(talker, 0);
+    world.loses = has_user_request;
+    world.run(500ms);
+    world.end_application(talker, Ending::killed);
+    world.loses = {};
+    world.sync();
+    world.run(30s);
+    CHECK(world.daemon(0).events_of(EventKind::WriterStalled) == 0);
+    CHECK_FALSE(world.is_incomplete(0));
+}
+
+TEST_CASE(
+    "replication: copies are not disposed for a reader that starts after their writer's crash") {
+    EndpointChoice choice = transient;
+    choice.adjust = [](discovery::EndpointData& data) { data.autodispose = true; };
+    Servers world;
+    world.use_hosts(2);
+    world.start_daemon(1);
+    Application& talker = world.start_application(vendor::eclipse, Placement{});
+    world.write_history(talker, 1, choice);
+    world.daemon(1).store_delay = 300ms;
+    world.start_daemon(0);
+    world.run(100ms);
+    world.end_application(talker, Ending::killed);
+    world.run(100ms);
+    const AppReader& reader =
+        world.create_reader(world.start_application(vendor::eclipse, Placement{}), asking);
+    world.run(30s);
+    REQUIRE(reader.count() > 0);
+    CHECK(std::ranges::count(reader.received, Lifecycle::dispose, &Delivered::lifecycle) == 0);
+}
+
 TEST_CASE("replication: a standby takes over during a fetch") {
     const bool has_exited = GENERATE(true, false);
     CAPTURE(has_exited);

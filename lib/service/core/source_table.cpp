@@ -2,6 +2,7 @@
 
 #include "base/invariant.hpp"
 #include "discovery/endpoint_location.hpp"
+#include "discovery/peer_facts.hpp"
 #include "model/ros_names.hpp"
 #include "service/core/publisher_records.hpp"
 
@@ -419,6 +420,10 @@ std::vector<Guid> SourceTable::sources_of(const GuidPrefix& participant) const {
          ++at)
         sources.push_back(at->first);
     return sources;
+}
+
+bool SourceTable::is_fastdds(const Guid& source) const {
+    return discovery::is_fastdds(source.prefix) || of(source).vendor == vendor::eprosima;
 }
 
 bool SourceTable::has_samples_of(const GuidPrefix& participant) const {

@@ -160,6 +160,8 @@ class SourceTable {
     // The authors of all groups with that topic, type and partitions.
     [[nodiscard]] std::vector<const PublisherLife*> lives_on(const GroupKey& key) const;
     [[nodiscard]] std::vector<Guid> sources_of(const GuidPrefix& participant) const;
+    // The GUID of a secured writer or of a put names no vendor.
+    [[nodiscard]] bool is_fastdds(const Guid& source) const;
     [[nodiscard]] bool has_verified_clock(const Guid& source) const {
         return of(source).clock() == WriterClock::local ||
                of(source).clock() == WriterClock::synchronized;
@@ -178,6 +180,9 @@ class SourceTable {
 
     // A local writer seems confined until its next multicast. It is not, if another daemon has sent
     // its samples for a group that leaves the host.
+    [[nodiscard]] Location corrected(Location seen,
+                                     const std::string& topic,
+                                     const Guid& source) const;
     [[nodiscard]] Location location_of(const discovery::EndpointData& writer,
                                        const discovery::Spdp& spdp) const;
     // Corrects the source's row by the same rule. False: there was nothing to correct.
@@ -202,9 +207,6 @@ class SourceTable {
     std::optional<PublisherLife> take_row(const Guid& source);
     void erase_records(const Guid& source, const Publisher& removed);
     [[nodiscard]] Ending ending_of(const Guid& source) const;
-    [[nodiscard]] Location corrected(Location seen,
-                                     const std::string& topic,
-                                     const Guid& source) const;
 
     Context& context_;
     bool is_first_of_boot_;

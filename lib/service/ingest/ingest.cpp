@@ -123,14 +123,19 @@ std::map<Guid, Guid> Ingest::on_participant_changed(const GuidPrefix& participan
 bool Ingest::on_copied(const ServedGroup& group, const Guid& source, Now now) {
     const std::string& topic = group.meta.key.topic;
     writers_.on_copied(group, source, now);
-    const bool was_confined = publishers_.sources().unconfine(topic, source);
-    for (const ServedGroup* other : context_.groups.of_topic(topic)) {
-        if (was_confined && other->meta.key.stays_on_host && other->authors.contains(source))
-            moves_.begin(topic, source);
+    SourceTable& sources = publishers_.sources();
+    bool was_confined = sources.unconfine(topic, source);
+    if (ServedGroup* const own = context_.groups.of_writer(source)) {
+        Location& seen = own->writers.at(source).location;
+        const Location corrected = sources.corrected(seen, topic, source);
+        was_confined = std::exchange(seen, corrected) != corrected || was_confined;
     }
-    const ServedGroup* const own = context_.groups.of_writer(source);
-    if (own != nullptr && own->writers.at(source).location.is_confined)
-        std::ignore = on_participant_changed(source.prefix, now);
+    const auto keeps_it_on_host = [&](const ServedGroup* other) {
+        return other->meta.key.stays_on_host &&
+               (other->authors.contains(source) || other->has_writer_of(source));
+    };
+    if (was_confined && std::ranges::any_of(context_.groups.of_topic(topic), keeps_it_on_host))
+        moves_.begin(topic, source);
     return was_confined;
 }
 

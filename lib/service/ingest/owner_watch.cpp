@@ -123,6 +123,14 @@ void OwnerWatch::remove_writer(ServedGroup& group, SourceWriter& writer, bool ha
     update(group, found->second, now);
 }
 
+void OwnerWatch::stop_awaiting(const ServedGroup& group, const Guid& writer) {
+    const auto contest = contests_.find(group.handle);
+    if (contest == contests_.end() || !contest->second.writers.contains(writer)) return;
+    Writer& watched = contest->second.writers.at(writer);
+    watched.lease.reset();
+    if (!participant_.has_held_data(writer)) watched.backlog.reset();
+}
+
 void OwnerWatch::end_claims(const Guid& writer, WallTime exited) {
     const ServedGroup& group = *context_.groups.of_writer(writer);
     const auto contest = contests_.find(group.handle);

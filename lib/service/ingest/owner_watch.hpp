@@ -32,12 +32,13 @@ class OwnerWatch {
 
     // Ignores records of other kinds.
     void restore(const store::Record& record);
-    // These five ignore groups with SHARED ownership.
+    // These ignore groups with SHARED ownership.
     void add_group(ServedGroup& group, Now now);
     void remove_group(ServedGroup& group);
     void add_writer(ServedGroup& group, const SourceWriter& writer, Now now);
     void remove_writer(ServedGroup& group, SourceWriter& writer, bool has_exited, Now now);
-    // The recorded writer has exited by that time, and is removed only later.
+    // For a writer that has exited, and is removed only later: at once, and behind its last sample.
+    void stop_awaiting(const ServedGroup& group, const Guid& writer);
     void end_claims(const Guid& writer, WallTime exited);
     // The source has no claims in the store any more.
     void forget(const Guid& source);

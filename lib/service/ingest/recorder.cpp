@@ -56,8 +56,6 @@ MonoTime earliest_time(const SourceWriter& source, Timestamp written, Now now) {
     return now.mono - std::max(age, Timing::periodic_repair);
 }
 
-constexpr std::size_t most_recent_copies = 4'096;
-
 // A live writer's gap is no loss as far as copies have filled it. With depth 1, the numbers
 // between them are replaced. Returns whether that writer has delivered the sample too.
 bool note_copy_of_live(const participant::Participant& ingest,
@@ -201,9 +199,7 @@ void Recorder::take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now n
     }
     if (!note_copy_of_live(participant_, group, verdict.meta.id))
         known->last_missed = std::max(known->last_missed, verdict.meta.id.number);
-    if (now.mono > std::exchange(copies_compete_until_, after(now.mono, Timing::rediscovery)))
-        recent_copies_.clear();
-    if (recent_copies_.size() < most_recent_copies) recent_copies_.insert(source);
+    recent_copies_.note(verdict.meta, now);
     group.missed.on_copy(verdict.meta.id);
     if (!group.has_writer_of(source))
         publishers_.on_sample(group, verdict.meta, sample.payload.view());
@@ -298,22 +294,13 @@ Duration Recorder::clock_error(const ServedGroup& group,
     return source.location.is_local ? Duration{} : clock_tolerance;
 }
 
-std::vector<SampleId> Recorder::rivals_of(const ServedGroup& group,
-                                          const SourceWriter& source,
-                                          const Guid& author,
-                                          MonoTime now) const {
+std::vector<SampleId> Recorder::rivals_of(const ServedGroup& group, const SourceWriter& source) {
     std::vector<SampleId> rivals;
-    if (author != source.source || !source.first_samples.is_catching_up()) return rivals;
     for (const auto& [guid, other] : group.writers) {
         const bool share_host = source.location.is_local == other.location.is_local &&
                                 discovery::have_same_host(source.location, other.location);
         if (source.first_samples.yields_to(other.first_samples, share_host, group.opened))
             rivals.push_back({other.source, other.first_samples.first_number()});
-    }
-    // Timestamps would also decide if the copies had arrived after this backlog.
-    if (now > copies_compete_until_) return rivals;
-    for (const Guid& other : group.authors) {
-        if (recent_copies_.contains(other)) rivals.push_back({other, {}});
     }
     return rivals;
 }
@@ -344,6 +331,25 @@ void Recorder::check_order(const ServedGroup& group,
         now);
 }
 
+Recorder::Order Recorder::order_of(ServedGroup& group,
+                                   SourceWriter& source,
+                                   const SetMember& sample,
+                                   Now now) {
+    if (!sample.meta.source_timestamp.valid()) return {};
+    const WallTime written = to_wall_time(sample.meta.source_timestamp);
+    const bool is_own = sample.meta.id.writer == source.source;
+    Order order{clock_error(group, source, sample, now.mono)};
+    const bool is_unverified_backlog =
+        is_own && order.clock_error == infinite_duration && source.first_samples.is_catching_up();
+    if (is_unverified_backlog) order.rivals = rivals_of(group, source);
+    if (is_unverified_backlog && rank_as_copy(group, source, sample.number)) order.clock_error = {};
+    if (is_own) recent_copies_.add_rivals(group, source, written, now.mono, order.rivals);
+    if (order.clock_error == infinite_duration && sample.number > source.stored_through)
+        check_order(group, source, written, now);
+    group.last_written = std::max(group.last_written, written);
+    return order;
+}
+
 void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, Now now) {
     ++samples_taken_;
     ++group.samples_taken;
@@ -356,19 +362,7 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
         !group.is_outranked(source))
         group.last_value = {source.source,
                             earliest_time(source, sample.meta.source_timestamp, now)};
-    Duration error = clock_error(group, source, sample, now.mono);
-    if (error == infinite_duration && source.first_samples.is_catching_up() &&
-        sample.meta.id.writer == source.source && rank_as_copy(group, source, sample.number))
-        error = Duration{};
-    std::vector<SampleId> rivals;
-    if (sample.meta.source_timestamp.valid()) {
-        const WallTime written = to_wall_time(sample.meta.source_timestamp);
-        if (error == infinite_duration) {
-            if (sample.number > source.stored_through) check_order(group, source, written, now);
-            rivals = rivals_of(group, source, sample.meta.id.writer, now.mono);
-        }
-        group.last_written = std::max(group.last_written, written);
-    }
+    auto [error, rivals] = order_of(group, source, sample, now);
     if (group.lacks_newest && !group.is_outranked(source)) group.lacks_newest = false;
     publishers_.on_sample(group, sample.meta, sample.payload.view());
     if (group.policy.skips_streams && source.pace.is_stream_after_sample(now.mono) &&

@@ -77,6 +77,7 @@ bool WriterTable::defer_end(const ResumingWriters::End& end, MonoTime now) {
     // The launch of a lost process without samples is forgotten, so its cover could never end.
     if (group->policy.is_cover() && end.how != Publisher::End::exit) return false;
     unmatched_.defer(end);
+    if (end.how == Publisher::End::exit) owners_.stop_awaiting(*group, end.writer);
     return true;
 }
 
@@ -87,8 +88,11 @@ std::vector<EndedWriter> WriterTable::finish_deferred_ends(Now now) {
         if (participant_.has_held_data(writer) ||
             delayed_.delays(context_.groups.of_writer(writer)->meta.key.topic))
             continue;
-        if (const auto ended = remove(writer, end.how, end.last_heard, now))
-            writers.push_back(*ended);
+        const auto ended = remove(writer, end.how, end.last_heard, now);
+        if (!ended) continue;
+        writers.push_back(*ended);
+        if (parts_.moves.is_waiting(ended->source))
+            parts_.moves.review(ended->group->meta.key.topic);
     }
     return writers;
 }

@@ -566,8 +566,7 @@ std::set<std::string> DomainFacts::frames_of(const Guid& source) const {
 }
 
 bool DomainFacts::sends_key_hashes(const Guid& source) const {
-    return discovery::is_fastdds(source.prefix) ||
-           from_.publishers.of(source).vendor == vendor::eprosima;
+    return from_.publishers.is_fastdds(source);
 }
 
 std::vector<Guid> DomainFacts::held_sources(const ServedGroup& group,

@@ -105,10 +105,14 @@ Pair* Settling::pair_with(const ReaderScope& scope, const SourceWriter& writer) 
     const auto traits = scope.facts.traits(writer, scope.reader);
     if (traits) pairs_[writer.data.guid].traits = *traits;
     if (!traits) pairs_.erase(writer.data.guid);
-    if (traits && traits->autodisposes)
-        autodisposing_.emplace(writer.source,
-                               scope.progress.arrival_at(scope.reader.present_since));
     return traits ? &pairs_.at(writer.data.guid) : nullptr;
+}
+
+// A writer that has crashed before the reader's start has given it nothing to dispose.
+void Settling::note_autodispose(const ReaderScope& scope, const Pair& pair, MonoTime heard) {
+    if (pair.traits.autodisposes && heard >= scope.reader.created)
+        autodisposing_.emplace(pair.traits.source,
+                               scope.progress.arrival_at(scope.reader.present_since));
 }
 
 void Settling::on_matched(const ReaderScope& scope, const SourceWriter& writer) {
@@ -162,6 +166,7 @@ void Settling::on_answer(const Guid& writer, SequenceRange held, MonoTime now) {
 
 void Settling::on_end(const ReaderScope& scope, const EndedWriter& ended) {
     if (const auto pair = pairs_.find(ended.writer); pair != pairs_.end()) {
+        note_autodispose(scope, pair->second, ended.last_heard);
         pair->second.on_end(ended, doubts_);
         if (ended.has_exited && scope.decider().has_windows()) last_exit_ = scope.now;
         if (ended.is_unheard) unheard_.on_unheard_end(ended.last_heard);
@@ -430,6 +435,8 @@ void Settling::step(const ReaderScope& scope) {
         if (pair.is_assumed())
             assumption_ = "a short-lived writer may not have discovered the reader";
         if (pair.answer() == Pair::Answer::given && !pair.has_ended()) unheard_.on_answer(writer);
+        if (pair.traits.autodisposes && !pair.has_ended() && !autodisposing_.contains(writer))
+            note_autodispose(scope, pair, scope.evidence(writer, pair).heard);
         if (!pair.is_active() && pair.answer() != Pair::Answer::pending) continue;
         const WriterEvidence known = scope.evidence(writer, pair);
         const bool probes = pair.step(known, scope.timing, scope.now, doubts_);

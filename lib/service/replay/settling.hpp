@@ -116,6 +116,7 @@ class Settling {
     void open_discovery_window(const ReaderScope& scope, const SourceWriter& writer);
     void open_outage_windows(const ReaderScope& scope, const Outage& outage);
     void ask_cut_off_writers(const ReaderScope& scope, const Outage& outage);
+    void note_autodispose(const ReaderScope& scope, const Pair& pair, MonoTime heard);
     void check_backlogs(const ReaderScope& scope);
     void note_short_outage(const ReaderScope& scope, const Outage& outage);
     void take_ended_competitors(const ReaderScope& scope);

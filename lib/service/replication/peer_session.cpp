@@ -128,7 +128,11 @@ std::vector<SyncReply> PeerSession::serve_requests(MonoTime now) {
     if (!received_) return replies;
     for (const SyncRequest& request : received_->requests) {
         served_.insert(earlier.extract(request.ticket));
-        auto& [own_ticket, reply] = served_[request.ticket];
+        auto& [own_ticket, reply, since] = served_[request.ticket];
+        since = std::min(since, now);
+        if (!reply && now < after(since, Timing::unreachable) &&
+            expects_gap_samples(parts_, request))
+            continue;
         if (own_ticket == 0) own_ticket = parts_.context.next_ticket();
         if (!reply) reply = serve_sync_request(parts_, peer_, request, own_ticket, now);
         if (reply) replies.push_back(*reply);

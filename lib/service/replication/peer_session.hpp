@@ -52,6 +52,7 @@ class PeerSession {
     struct Served {
         std::uint64_t own_ticket{0};
         std::optional<SyncReply> reply{};
+        MonoTime since{MonoTime::max()};
     };
 
     DomainParts parts_;

@@ -107,6 +107,16 @@ HistoryAnswer send_history(const DomainParts& parts,
 
 }  // namespace
 
+bool expects_gap_samples(const DomainParts& parts, const SyncRequest& request) {
+    return std::ranges::any_of(request.gaps, [&](const SyncRequest::Gap& gap) {
+        const ServedGroup* const group = parts.context.groups.of_writer(gap.source);
+        const auto status = parts.ingest_side.writer_status(gap.source);
+        return group != nullptr &&
+               !parts.sources.is_silent(*group, group->writers.at(gap.source)) &&
+               (!status || status->received < gap.last);
+    });
+}
+
 std::optional<SyncReply> serve_sync_request(const DomainParts& parts,
                                             const GuidPrefix& peer,
                                             const SyncRequest& request,

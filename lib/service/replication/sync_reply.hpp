@@ -13,4 +13,7 @@ namespace durability::service {
                                                           std::uint64_t ticket,
                                                           MonoTime now);
 
+// Whether a live writer is still to send this daemon what it has skipped at the other one.
+[[nodiscard]] bool expects_gap_samples(const DomainParts& parts, const SyncRequest& request);
+
 }  // namespace durability::service

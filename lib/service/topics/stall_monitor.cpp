@@ -41,10 +41,15 @@ bool is_silent_since(const discovery::RemoteParticipant* owner, MonoTime since) 
            owner->heard <= after(since, stall_check_interval);
 }
 
+// A silent writer is reported only if it has announced samples that the store lacks.
 bool may_have_crashed(const discovery::RemoteParticipant* owner,
+                      const Publisher& writer,
                       const rtps::WriterStatus& status,
-                      MonoTime matched) {
-    return is_silent_since(owner, matched) && !status.heartbeat_seen && status.samples == 0;
+                      MonoTime since) {
+    return is_silent_since(owner, since) &&
+           (status.heartbeat_seen
+                ? status.missing > 0 && status.announced_last <= writer.copied_through
+                : status.samples == 0);
 }
 
 Stall outstanding_of(Wait wait, const rtps::ReplayWriter::ReaderStatus& status) {
@@ -121,7 +126,10 @@ void StallMonitor::check_writers(Watches& before, Now now) {
             if (watch.since == now.mono && status->samples > 0)
                 watch.unreadable = status->unreadable;
             const bool sent_unreadable = status->unreadable > watch.unreadable;
-            if (may_have_crashed(observed_.ingest.spdp().find(guid.prefix), *status, watch.since))
+            if (may_have_crashed(observed_.ingest.spdp().find(guid.prefix),
+                                 observed_.sources.of(writer.source),
+                                 *status,
+                                 watch.since))
                 continue;
             if (update(watch, outstanding_of(writer.data, *status, sent_unreadable), now.mono))
                 report(EventKind::WriterStalled, name.topic, key, now);

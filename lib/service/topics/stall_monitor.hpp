@@ -4,6 +4,7 @@
 
 #include "participant/participant.hpp"
 #include "service/core/context.hpp"
+#include "service/core/source_table.hpp"
 
 #include <cstdint>
 #include <map>
@@ -31,6 +32,7 @@ class StallMonitor {
         const participant::Participant& replay;
         const AckGate& gate;
         const DeliveryTable& deliveries;
+        const SourceTable& sources;
     };
     StallMonitor(Context& context, Observed observed) : context_(context), observed_(observed) {}
 

@@ -22,11 +22,8 @@ namespace {
 bool awaits_writer(const ServedGroup& group, const SourceTable& sources) {
     return std::ranges::any_of(group.authors, [&](const Guid& source) {
         const Publisher& publisher = sources.of(source);
-        // The GUID of a secured writer names no vendor, and only Fast DDS is recorded as such.
-        const bool is_fastdds =
-            discovery::is_fastdds(source.prefix) || publisher.vendor == vendor::eprosima;
         return publisher.end == Publisher::End::crash && !publisher.location.is_on_this_machine() &&
-               !is_fastdds &&
+               !sources.is_fastdds(source) &&
                discovery::forgets_acknowledged(vendor::eclipse, group.meta.key.durability);
     });
 }

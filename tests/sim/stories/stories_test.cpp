@@ -24,7 +24,7 @@ class Player {
         world_.use_hosts(2);
         world_.config = config_of(story.scenario);
         world_.applications_describe_types = story.scenario.topic.keys > 0;
-        world_.network.stalls = {0.03, up_to(400ms)};
+        world_.network.stalls = {0.03, up_to(700ms)};
     }
 
     stories::Findings play() && {
@@ -237,14 +237,26 @@ class Player {
     stories::Findings findings_;
 };
 
-TEST_CASE("stories: two simulated daemons are killed, rebooted and replaced in turn",
-          "[stories][generator]") {
-    for (const std::uint64_t seed : chosen_seeds(300)) {
+void check_stories(const std::vector<std::uint64_t>& seeds) {
+    for (const std::uint64_t seed : seeds) {
         const stories::Story story = stories::generate(seed, true);
         const std::string findings = describe(Player(story).play());
         INFO(title(story) << '\n' << findings);
         CHECK(findings.empty());
     }
+}
+
+TEST_CASE("stories: two simulated daemons are killed, rebooted and replaced in turn",
+          "[stories][generator]") {
+    check_stories(chosen_seeds(300));
+}
+
+TEST_CASE("stories: races that few seeds have") {
+    check_stories({
+        2327,  // a writer that seems confined exits before the copy of its sample arrives
+        2476,  // one daemon sees a gap before the other has received those samples
+        3168,  // the lease of an owner runs out while its exit waits for a fetch
+    });
 }
 
 }  // namespace stories_test
