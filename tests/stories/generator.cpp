@@ -115,7 +115,8 @@ class Generator {
         if (vendor == Vendor::fast_dds) fast_dds_readers_.insert(index);
         // As the manual says; see vendor_test.cpp.
         if (vendor == Vendor::fast_dds && topic().depth == 1)
-            story_.scenario.readers.back().depth = 2;
+            story_.scenario.readers.back().depth =
+                topic().is_exclusive && story_.has_two_daemons ? 3 : 2;
         add(Action::start_reader, index);
         return index;
     }

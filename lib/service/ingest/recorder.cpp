@@ -2,6 +2,7 @@
 
 #include "types/topic_keys.hpp"
 
+#include "discovery/client_marks.hpp"
 #include "discovery/peer_facts.hpp"
 #include "model/put_writer.hpp"
 #include "service/ingest/lost_range.hpp"
@@ -54,6 +55,21 @@ MonoTime earliest_time(const SourceWriter& source, Timestamp written, Now now) {
     if (source.location.is_local) return now.mono - age;
     if (std::chrono::abs(age) <= clock_tolerance) return now.mono - age - clock_tolerance;
     return now.mono - std::max(age, Timing::periodic_repair);
+}
+
+// Adds the group's sources whose timestamps are from the writer's own verified clock.
+void add_same_clock(const SourceTable& sources,
+                    const ServedGroup& group,
+                    const SourceWriter& writer,
+                    std::vector<SampleId>& rivals) {
+    if (writer.clock != WriterClock::synchronized) return;
+    for (const Guid& author : group.authors) {
+        const Publisher& other = sources.of(author);
+        if (other.seen_clock == WriterClock::synchronized && !other.is_of_earlier_boot &&
+            other.location.is_local == writer.location.is_local &&
+            discovery::have_same_host(other.location, writer.location))
+            rivals.push_back({author, {}});
+    }
 }
 
 // A live writer's gap is no loss as far as copies have filled it. With depth 1, the numbers
@@ -343,6 +359,11 @@ Recorder::Order Recorder::order_of(ServedGroup& group,
         is_own && order.clock_error == infinite_duration && source.first_samples.is_catching_up();
     if (is_unverified_backlog) order.rivals = rivals_of(group, source);
     if (is_unverified_backlog && rank_as_copy(group, source, sample.number)) order.clock_error = {};
+    // Such a writer may have been told by another daemon that the sample is stored, and the next
+    // writer's value may overtake it here.
+    if (is_own && written < group.last_written && group.last_written <= now.wall &&
+        discovery::relies_on_service(source.data))
+        add_same_clock(publishers_.sources(), group, source, order.rivals);
     if (is_own) recent_copies_.add_rivals(group, source, written, now.mono, order.rivals);
     if (order.clock_error == infinite_duration && sample.number > source.stored_through)
         check_order(group, source, written, now);

@@ -128,12 +128,17 @@ std::vector<SyncReply> PeerSession::serve_requests(MonoTime now) {
     if (!received_) return replies;
     for (const SyncRequest& request : received_->requests) {
         served_.insert(earlier.extract(request.ticket));
-        auto& [own_ticket, reply, since] = served_[request.ticket];
+        auto& [own_ticket, reply, since, was_delayed] = served_[request.ticket];
         since = std::min(since, now);
         if (!reply && now < after(since, Timing::unreachable) &&
             expects_gap_samples(parts_, request))
             continue;
-        if (own_ticket == 0) own_ticket = parts_.context.next_ticket();
+        // The samples that have waited here may be those of the peer's gaps, and need another
+        // round.
+        const bool is_delayed =
+            !request.gaps.empty() && parts_.ingest.writers().delays(request.topic);
+        if ((std::exchange(was_delayed, is_delayed) && !is_delayed) || own_ticket == 0)
+            own_ticket = parts_.context.next_ticket();
         if (!reply) reply = serve_sync_request(parts_, peer_, request, own_ticket, now);
         if (reply) replies.push_back(*reply);
     }

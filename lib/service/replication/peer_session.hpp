@@ -53,6 +53,7 @@ class PeerSession {
         std::uint64_t own_ticket{0};
         std::optional<SyncReply> reply{};
         MonoTime since{MonoTime::max()};
+        bool was_delayed{false};
     };
 
     DomainParts parts_;

@@ -217,6 +217,11 @@ void TopicFetch::inherit_losses(Now now) {
             earlier.contains(told.gap.source) || std::ranges::includes(earlier, group->authors) ||
             parts_.ingest.losses().concerns(group->meta.key, told.gap.source))
             continue;
+        // The writer has skipped nothing here, and its samples only wait for this fetch.
+        const auto own = parts_.ingest_side.writer_status(told.gap.source);
+        if (own && own->samples > 0 && own->received >= told.gap.last &&
+            std::cmp_equal(own->samples, own->received.value))
+            continue;
         Loss loss{told.cause, told.samples, told.limit, told.gap.source, told.gap.last};
         loss.lifetime = Duration{told.lifetime_ns};
         parts_.ingest.losses().add_inherited(*group, std::move(loss), now);

@@ -256,6 +256,9 @@ TEST_CASE("stories: races that few seeds have") {
         2327,  // a writer that seems confined exits before the copy of its sample arrives
         2476,  // one daemon sees a gap before the other has received those samples
         3168,  // the lease of an owner runs out while its exit waits for a fetch
+        4094,  // a value overtakes a slightly older one of its host, which the other daemon has
+               // stored
+        4305,  // the other daemon reports a gap whose samples wait here for the fetch
     });
 }
 
