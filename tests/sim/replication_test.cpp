@@ -854,8 +854,7 @@ TEST_CASE("replication: a message is read whole or not at all, and may grow") {
     message.replies = {{8, {{{0x303}, true}}, true, 0x8000'0001}};
     Buffer bytes = service::encode(message);
     // Earlier versions lack the live writers and the offer's depth, then the reply's depth, then
-    // the
-    // recorded writers, and then the losses and the offer's flag.
+    // the recorded writers, and then the losses and the offer's flag.
     const std::set<std::size_t> earlier_versions{2, 12, 13, 15};
     for (std::size_t size = 0; size < bytes.size(); ++size)
         CHECK(service::decode_sync_message(ByteView(bytes).first(size)) ==

@@ -84,8 +84,7 @@ class SimNetwork {
     [[nodiscard]] const Counters& counters() const { return counters_; }
 
     // --- Hosts. Datagrams between sockets ignore LinkConditions. Without `stalls` they draw no
-    // random
-    // numbers, so the traffic of one socket has no influence on that of another. cut() applies.
+    // random numbers, so one socket's traffic has no influence on another's. cut() applies.
 
     void bind(Machine machine, const Socket& socket) { sockets_[machine] = socket; }
     void close(Machine machine) { sockets_.erase(machine); }

@@ -18,7 +18,7 @@ class AnswerBoard {
 
     // Shows the participant that this daemon answers questions.
     void greet(const GuidPrefix& participant);
-    // The replay participant can send to it only from now on. Ingest may have found it earlier.
+    // Repeats the answers that were given before the replay side had found the participant.
     void on_found(const GuidPrefix& participant);
     // The replay participant must know the endpoint's participant.
     void answer(const discovery::EndpointData& endpoint,

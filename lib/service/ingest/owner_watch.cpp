@@ -163,7 +163,7 @@ void OwnerWatch::lapse(const ServedGroup& group,
                        const Writer& watched,
                        Now now) {
     if (!watched.lease) return;
-    flush_(group.meta.key.topic);  // or those samples would renew the claims
+    flush_(group.meta.key.topic);  // delayed samples would renew the claims later
     writer.samples_at_lapse = writer.samples;
     store::UpdateOwners::Lapse ended{
         writer.source, now.wall, watched.lease->certain_for(), watched.seen_alive};

@@ -37,7 +37,8 @@ class OwnerWatch {
     void remove_group(ServedGroup& group);
     void add_writer(ServedGroup& group, const SourceWriter& writer, Now now);
     void remove_writer(ServedGroup& group, SourceWriter& writer, bool has_exited, Now now);
-    // For a writer that has exited, and is removed only later: at once, and behind its last sample.
+    // For an exited writer whose removal is deferred. Call stop_awaiting() at the exit, and
+    // end_claims() once its last sample is recorded.
     void stop_awaiting(const ServedGroup& group, const Guid& writer);
     void end_claims(const Guid& writer, WallTime exited);
     // The source has no claims in the store any more.

@@ -46,7 +46,7 @@ class RecentCopies {
     static constexpr std::size_t most_sources = 4'096;
 
     std::map<Guid, bool> sources_;      // true: its clock is ahead
-    WallTime latest_{WallTime::min()};  // the timestamp, of the others
+    WallTime latest_{WallTime::min()};  // the latest timestamp that was not ahead
     MonoTime until_{MonoTime::min()};
 };
 

@@ -359,8 +359,8 @@ Recorder::Order Recorder::order_of(ServedGroup& group,
         is_own && order.clock_error == infinite_duration && source.first_samples.is_catching_up();
     if (is_unverified_backlog) order.rivals = rivals_of(group, source);
     if (is_unverified_backlog && rank_as_copy(group, source, sample.number)) order.clock_error = {};
-    // Such a writer may have been told by another daemon that the sample is stored, and the next
-    // writer's value may overtake it here.
+    // A writer with the client header goes on when another daemon has stored its sample, so the
+    // next writer's value may overtake that sample here.
     if (is_own && written < group.last_written && group.last_written <= now.wall &&
         discovery::relies_on_service(source.data))
         add_same_clock(publishers_.sources(), group, source, order.rivals);
