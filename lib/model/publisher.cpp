@@ -18,8 +18,10 @@ bool WriteOrder::is_newer_than(const WriteOrder& other) const {
     const bool is_later = other.written < written;
     const WriterClock of_earlier = is_later ? other.clock : clock;
     const WriterClock of_later = is_later ? clock : other.clock;
+    const Overtaken& backlog = is_later ? other.overtaken : overtaken;
     const bool by_clock =
-        received == 0 || other.received == 0 || received == other.received ||
+        (backlog.contains(written) && backlog.contains(other.written)) || received == 0 ||
+        other.received == 0 || received == other.received ||
         (of_earlier == WriterClock::local && of_later == WriterClock::local) ||
         ((of_earlier == WriterClock::local || of_earlier == WriterClock::synchronized) &&
          of_later != WriterClock::unknown &&

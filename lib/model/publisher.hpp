@@ -29,17 +29,30 @@ enum class WriterClock : std::uint8_t {
     local = 3,      // this host's, since its last boot
 };
 
+// The source timestamps of a writer's samples that have arrived after newer values of other
+// writers. Those values were written before `until`.
+struct Overtaken {
+    Timestamp from{};
+    Timestamp until{};
+
+    [[nodiscard]] bool contains(Timestamp written) const {
+        return from <= written && written < until;
+    }
+    friend bool operator==(const Overtaken&, const Overtaken&) = default;
+};
+
 // When a value was written.
 struct WriteOrder {
     // Grows with the order of reception. 0: the value is a copy, and its reception says nothing.
     std::uint64_t received{0};
     Timestamp written{invalid_timestamp};
     WriterClock clock{WriterClock::unknown};
+    Overtaken overtaken{};  // of the value's writer
 
     // By source timestamp if one clock gave both, or if one value is a copy. Also if they are
     // further apart than clock_tolerance, the earlier one is from a synchronized clock, and the
-    // later one from a clock that is not ahead. Otherwise by reception, because the clocks of two
-    // hosts or two boots may disagree.
+    // later one from a clock that is not ahead, or if the later one is known to have overtaken the
+    // other. Otherwise by reception, because the clocks of two hosts or two boots may disagree.
     [[nodiscard]] bool is_newer_than(const WriteOrder& other) const;
     // The same, or newer by source timestamp.
     [[nodiscard]] bool may_be_newer_than(const WriteOrder& other) const;
@@ -104,6 +117,7 @@ struct Publisher {
     bool is_displaced{false};
     // Another daemon has sent samples up to this number, so their arrival does not order them.
     SequenceNumber copied_through{0};
+    Overtaken overtaken{};  // its last backlog that was, or the samples that have changed groups
 
     [[nodiscard]] bool is_live() const { return end == End::none; }
     [[nodiscard]] WriterClock clock() const {
@@ -111,7 +125,7 @@ struct Publisher {
         return origin == Origin::discovered && location.is_local ? WriterClock::local : seen_clock;
     }
     [[nodiscard]] WriteOrder with_clock(const WriteOrder& order) const {
-        return {order.received, order.written, clock()};
+        return {order.received, order.written, clock(), overtaken};
     }
     // Nothing: the publisher has not published the frame.
     [[nodiscard]] std::optional<WriteOrder> order_of(const std::string& frame) const;

@@ -149,6 +149,8 @@ class Participant {
     void add_client_endpoint(discovery::EndpointData data);
     void refuse_client_endpoint(discovery::UnusableEndpoint endpoint);
     void remove_client_endpoint(const Guid& guid);
+    // Another daemon has received the remote writer's goodbye. Ignores an unknown writer.
+    void remove_exited_writer(const Guid& guid);
 
     // --- endpoints of ours
 

@@ -44,6 +44,12 @@ void Participant::refuse_client_endpoint(discovery::UnusableEndpoint endpoint) {
     collect_events();
 }
 
+void Participant::remove_exited_writer(const Guid& guid) {
+    if (sedp_.find_writer(guid) == nullptr) return;
+    sedp_.remove_relayed(guid);
+    collect_events();
+}
+
 void Participant::remove_client_endpoint(const Guid& guid) {
     if (!is_client(guid.prefix)) return;
     sedp_.remove_relayed(guid);

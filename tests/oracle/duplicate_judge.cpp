@@ -131,8 +131,11 @@ bool is_resend_to_sibling(const Model& model, std::size_t reader, const Sample& 
 void judge_duplicates(const Model& model, std::size_t reader, Findings& findings) {
     const DuplicateJudge causes(model, reader);
     std::map<std::pair<std::size_t, bool>, std::vector<Sample>> by_sample;
-    for (const Sample& sample : model.outcome.readers[reader].samples)
-        by_sample[{sample.operation, sample.is_autodispose}].push_back(sample);
+    for (const Sample& sample : model.outcome.readers[reader].samples) {
+        // A write-dispose is listed twice, and counts as a copy of its value.
+        if (!sample.is_write_dispose || !sample.is_autodispose)
+            by_sample[{sample.operation, sample.is_autodispose}].push_back(sample);
+    }
     for (auto& [id, copies] : by_sample) {
         std::stable_partition(copies.begin(), copies.end(), [](const Sample& one) {
             return one.sender != Sender::daemon;

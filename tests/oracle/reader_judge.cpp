@@ -53,6 +53,7 @@ class ReaderJudge {
         std::optional<Sample> last;       // that the reader accepted
         std::optional<Sample> newest;     // that arrived
         std::optional<Sample> direct;     // the last that it accepted from a writer itself
+        std::optional<Sample> overwrite;  // the first older one that it accepted after `direct`
         std::set<std::size_t> owners;     // the writers that have the instance registered here
         std::set<std::size_t> outranked;  // the operations from the daemon that lost to an owner
     };
@@ -118,6 +119,11 @@ class ReaderJudge {
             add(Flaw::inversion, why_inverted(sample, *state.newest), operation);
         state.last = sample;
         if (sample.sender == Sender::writer) state.direct = sample;
+        if (!state.direct || rank(sample) >= rank(*state.direct)) {
+            state.overwrite.reset();
+        } else if (!state.overwrite) {
+            state.overwrite = sample;
+        }
     }
 
     [[nodiscard]] bool is_forbidden(const Sample& sample) const {
@@ -337,7 +343,14 @@ class ReaderJudge {
         // Without the daemon, the end of the newer value's writer has disposed the instance too.
         if (is_disposed && is_log() && model_.may_dispose_at_end(index_, newer, state.last->at))
             return;
-        add(Flaw::harm, why_overwritten(*state.last, newer), newer);
+        // The deletion of a writer disposes the instance, whichever of its values the store has.
+        if (state.last->is_autodispose && !state.last->is_write_dispose &&
+            &model_.writer_of(state.last->operation) == &model_.writer_of(newer) &&
+            model_.is_autodisposed(newer) != Answer::no)
+            return;
+        // A value that the daemon never had is lost with the first older one that follows it.
+        const Sample& older = model_.received(newer) == never ? *state.overwrite : *state.last;
+        add(Flaw::harm, why_overwritten(older, newer), newer);
     }
 
     [[nodiscard]] Cause why_overwritten(const Sample& older, std::size_t newer) const {

@@ -17,18 +17,9 @@ void judge_reception(const Model& model, Findings& findings) {
     }
 }
 
-// An older dispose can arrive after the operation, and takes the instance along when it expires.
-bool expires_with_older(const Model& model, const History& history, std::size_t operation) {
-    return std::ranges::any_of(history, [&](std::size_t older) {
-        return model.disposes(older) && model.expires(older) &&
-               model.have_crossed(older, operation);
-    });
-}
-
-Cause why_not_stored(const Model& model, const History& history, std::size_t operation) {
-    const bool is_log = model.scenario.topic.depth == keep_all;
+Cause why_not_stored(const Model& model, std::size_t operation) {
     const bool is_replaced =
-        is_log ? expires_with_older(model, history, operation) : model.may_seem_replaced(operation);
+        model.scenario.topic.depth != keep_all && model.may_seem_replaced(operation);
     return is_replaced ? Cause::received_in_that_order : Cause::none;
 }
 
@@ -53,7 +44,7 @@ void judge_instance(const Model& model,
             if (model.is_value(operation) ||
                 std::ranges::any_of(history, [&](auto one) { return stored.contains(one); }))
                 findings.push_back(
-                    {Flaw::not_stored, why_not_stored(model, history, operation), {}, operation});
+                    {Flaw::not_stored, why_not_stored(model, operation), {}, operation});
         }
         if (!is_log) return;
     }

@@ -326,9 +326,8 @@ class ScenarioPlayer {
                 }
             }
             reload_if_due();
-            return false;
         };
-        std::ignore = world_.run_until(take_all, start_.mono + time - world_.now().mono);
+        world_.run_watching(take_all, start_.mono + time - world_.now().mono);
     }
 
     const oracle::Scenario& scenario_;

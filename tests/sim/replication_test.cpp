@@ -853,9 +853,9 @@ TEST_CASE("replication: a message is read whole or not at all, and may grow") {
     message.requests[0].held.ranges[source] = {{{1}, {4}}, {{7}, max_sequence_number}};
     message.replies = {{8, {{{0x303}, true}}, true, 0x8000'0001}};
     Buffer bytes = service::encode(message);
-    // Earlier versions lack the live writers and the offer's depth, then the reply's depth, then
-    // the recorded writers, and then the losses and the offer's flag.
-    const std::set<std::size_t> earlier_versions{2, 12, 13, 15};
+    // Earlier versions lack the exits, then the live writers and the offer's depth, then the
+    // reply's depth, then the recorded writers, and then the losses and the offer's flag.
+    const std::set<std::size_t> earlier_versions{1, 3, 13, 14, 16};
     for (std::size_t size = 0; size < bytes.size(); ++size)
         CHECK(service::decode_sync_message(ByteView(bytes).first(size)) ==
               (earlier_versions.contains(bytes.size() - size) ? std::optional(message)
@@ -864,6 +864,7 @@ TEST_CASE("replication: a message is read whole or not at all, and may grow") {
     message.replies[0].offers[0].is_held = true;
     message.replies[0].recorded = {{source, {11}}};
     message.replies[0].depth = 5;
+    message.exits = {source};
     message.replies[0].losses = {
         {{0x303}, service::Loss::Cause::rejected, 2, "depth", {source, {9}}, 10}};
     bytes = service::encode(message);

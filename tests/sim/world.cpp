@@ -583,8 +583,9 @@ void World::deliver(const SimNetwork::Arrival& arrival) {
         }
     }
     for (const auto& process : processes_) {
-        if (process->machine == arrival.to && process->alive)
-            process->application->receive(arrival.datagram, from, now_);
+        if (process->machine != arrival.to || !process->alive) continue;
+        process->application->receive(arrival.datagram, from, now_);
+        process->idle_until = MonoTime::min();
     }
 }
 
@@ -607,10 +608,12 @@ void World::turn_all() {
         transmit_all(*host);
     }
     for (const auto& process : processes_) {
-        if (!process->alive) continue;
+        if (!process->alive || now_.mono < process->idle_until) continue;
         process->application->turn(now_);
         while (auto transmit = process->application->next_transmit())
             send(*process, *transmit);
+        if (now_.mono < watched_until_)
+            process->idle_until = std::min(watched_until_, process->application->next_deadline());
     }
 }
 
@@ -622,7 +625,9 @@ MonoTime World::next_event() const {
         due = std::min(due, std::max(own, host->next_turn));
     }
     for (const auto& process : processes_) {
-        if (process->alive) due = std::min(due, process->application->next_deadline());
+        if (!process->alive) continue;
+        const bool is_idle = now_.mono < process->idle_until;
+        due = std::min(due, is_idle ? process->idle_until : process->application->next_deadline());
     }
     return due;
 }
@@ -652,6 +657,12 @@ bool World::run_until(const std::function<bool()>& done, Duration limit) {
         step(end);
     }
     return true;
+}
+
+void World::run_watching(const std::function<void()>& watch, Duration duration) {
+    watched_until_ = now_.mono + duration;
+    for (watch(); now_.mono < watched_until_; watch())
+        step(watched_until_);
 }
 
 bool World::run_until_kept(const ModelWriter& writer, Duration limit) {

@@ -140,6 +140,9 @@ class World {
     [[nodiscard]] bool run_until(const std::function<bool()>& done, Duration limit);
     [[nodiscard]] Now now() const { return now_; }
     // Everything of the writer is with the daemon.
+    // `watch` is called after each step, and must not change an application. So only the
+    // applications that are due or have input get a turn, which is faster.
+    void run_watching(const std::function<void()>& watch, Duration duration);
     [[nodiscard]] bool run_until_kept(const ModelWriter& writer, Duration limit = 30s);
 
     // --- the network
@@ -184,6 +187,7 @@ class World {
         std::unique_ptr<Application> application;
         bool alive{true};
         std::optional<Placement> placement;
+        MonoTime idle_until{MonoTime::min()};  // only during run_watching()
     };
     // What of a daemon outlives it.
     struct Host {
@@ -228,6 +232,7 @@ class World {
     // Turns at one instant: a machine that is due without end is a busy loop.
     MonoTime busy_at_{};
     int busy_turns_{0};
+    MonoTime watched_until_{MonoTime::min()};  // the end of run_watching()
 };
 
 // Whether a datagram holds such a message of a writer that is not a built-in one.

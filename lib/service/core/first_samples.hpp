@@ -31,6 +31,7 @@ class FirstSamples {
 
     [[nodiscard]] SequenceNumber first_number() const { return first_number_; }
     [[nodiscard]] MonoTime last_arrived() const { return last_arrived_; }
+    [[nodiscard]] WallTime last_written() const { return last_written_; }
     // Whether the last sample can be part of a backlog.
     [[nodiscard]] bool is_catching_up() const {
         return has_backlog_ && last_arrived_ < after(began_, longest_backlog);

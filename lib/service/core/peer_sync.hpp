@@ -3,6 +3,7 @@
 #pragma once
 
 #include "base/time.hpp"
+#include "model/guid.hpp"
 
 #include <string>
 
@@ -22,6 +23,8 @@ class PeerSync {
     virtual void expect_peers(const std::string& /*topic*/) {}
     // This daemon may have samples of the topic that the others lack.
     virtual void announce_change(const std::string& /*topic*/) {}
+    // A daemon that is down misses the goodbye of this EXCLUSIVE writer. announce_change() follows.
+    virtual void announce_exit(const Guid& /*writer*/) {}
     // Whether a fetch that was due at `time` is still making progress. MonoTime::min() stands for
     // the first fetch from each daemon.
     [[nodiscard]] virtual bool is_fetching(const std::string& /*topic*/, MonoTime /*time*/) const {

@@ -32,6 +32,15 @@ void save_publisher(Context& context,
     }
     if (publisher.copied_through < before.copied_through)
         context.erase(store::RecordType::copied, source);
+    if (publisher.overtaken != before.overtaken) {
+        Buffer value;
+        ByteWriter out(value);
+        for (const Timestamp time : {publisher.overtaken.from, publisher.overtaken.until}) {
+            out.i32(time.seconds);
+            out.u32(time.fraction);
+        }
+        context.save(store::RecordType::overtaken, source, std::move(value));
+    }
     context.save(store::RecordType::publisher, source, encode(publisher));
     if (!publisher.is_imported && before.is_imported)
         context.erase(store::RecordType::imported, source);
@@ -56,6 +65,8 @@ void erase_publisher(Context& context,
         context.erase(store::RecordType::displaced, source);
     if (removed.copied_through.value != 0 && kept.copied_through.value == 0)
         context.erase(store::RecordType::copied, source);
+    if (removed.overtaken != Overtaken{} && kept.overtaken == Overtaken{})
+        context.erase(store::RecordType::overtaken, source);
     if (removed.location.scope != Scope{} && kept.location.scope == Scope{})
         context.erase(store::RecordType::scope, source);
     if (!encode_ipv6(removed.location).empty() && encode_ipv6(kept.location).empty())
@@ -78,6 +89,10 @@ void restore_extension(const store::Record& record, std::map<Guid, PublisherLife
         lives[*source].publisher.is_displaced = true;
     if (const auto source = source_of_key(store::RecordType::copied, record.key))
         lives[*source].publisher.copied_through = {ByteReader(record.value).i64()};
+    if (const auto source = source_of_key(store::RecordType::overtaken, record.key)) {
+        ByteReader in(record.value);
+        lives[*source].publisher.overtaken = {{in.i32(), in.u32()}, {in.i32(), in.u32()}};
+    }
 }
 
 Publisher with_extensions(Publisher decoded, const Publisher& known) {
@@ -86,6 +101,7 @@ Publisher with_extensions(Publisher decoded, const Publisher& known) {
     decoded.is_imported = known.is_imported;
     decoded.is_displaced = known.is_displaced;
     decoded.copied_through = known.copied_through;
+    decoded.overtaken = known.overtaken;
     return decoded;
 }
 

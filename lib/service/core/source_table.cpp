@@ -381,6 +381,14 @@ void SourceTable::on_copied(const SampleId& last) {
         update(last.writer, [&](Publisher& publisher) { publisher.copied_through = last.number; });
 }
 
+void SourceTable::on_overtaken(const Guid& source, Overtaken samples) {
+    if (!contains(source)) return;
+    const Overtaken known = of(source).overtaken;
+    if (known.contains(samples.from)) samples = {known.from, std::max(known.until, samples.until)};
+    if (samples != known)
+        update(source, [&](Publisher& publisher) { publisher.overtaken = samples; });
+}
+
 WriteOrder SourceTable::on_write(const Guid& source, Timestamp written) {
     const WriteOrder order{of(source).is_live() ? ++last_received_ : 0, written};
     if (const auto life = lives_.find(source); life != lives_.end())

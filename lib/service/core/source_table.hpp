@@ -144,6 +144,8 @@ class SourceTable {
     // The source has begun its sequence numbers anew; `last` is the last arrival before that.
     void on_restarted(const Guid& source, Arrival last);
     void on_copied(const SampleId& last);  // see Publisher::copied_through
+    // Extends Publisher::overtaken if the two overlap, and otherwise replaces it.
+    void on_overtaken(const Guid& source, Overtaken samples);
     // Ranks a sample that has just been received, and sets PublisherLife::last_write.
     WriteOrder on_write(const Guid& source, Timestamp written);
     // Takes `count` values of WriteOrder::received, and returns the one before them.

@@ -1,12 +1,14 @@
 // Samples of live writers that wait, unacknowledged, while earlier ones are fetched from other
-// daemons. The store keeps the order of arrival, so it must get the earlier ones first. Pure.
+// daemons, or while the type that names their instances is. The store ranks a sample when it
+// arrives, and so needs both first. Pure.
 #pragma once
 
 #include "base/invariant.hpp"
 #include "rtps/received_sample.hpp"
-#include "service/core/peer_sync.hpp"
+#include "service/core/context.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -24,10 +26,23 @@ class DelayedSamples {
     void delay(const std::string& topic, MonoTime now) {
         topics_.try_emplace(topic, Queue{after(now, longest_delay)}).first->second.awaits = now;
     }
+    // They also wait while a group of the topic awaits its type.
+    void delay_for_type(const std::string& topic, MonoTime now) {
+        delay(topic, now);
+        topics_.at(topic).awaits_type = true;
+    }
     [[nodiscard]] bool delays(const std::string& topic) const { return topics_.contains(topic); }
 
+    // Whether any of the samples that wait passes the test.
+    [[nodiscard]] bool has(const std::string& topic,
+                           const std::function<bool(const rtps::ReceivedSample&)>& test) const {
+        const auto queue = topics_.find(topic);
+        return queue != topics_.end() &&
+               std::ranges::any_of(queue->second.entries, test, &Entry::sample);
+    }
+
     void add(const std::string& topic, rtps::ReceivedSample sample, Now now) {
-        invariant(delays(topic), "samples wait only for a fetch");
+        invariant(delays(topic), "samples wait only for a fetch or a type");
         sample.make_owned();
         Queue& queue = topics_[topic];
         const std::size_t size = sizeof(Entry) + sample.bytes();
@@ -37,12 +52,17 @@ class DelayedSamples {
     }
 
     // The topics whose samples need not or cannot wait any longer.
-    [[nodiscard]] std::vector<std::string> due(const PeerSync& peers, MonoTime now) const {
+    [[nodiscard]] std::vector<std::string> due(const Context& context, MonoTime now) const {
+        const auto lacks_keys = [](const ServedGroup* group) {
+            return group->types.holds_up_keyless_writers();
+        };
         std::vector<std::string> found;
         for (const auto& [topic, queue] : topics_) {
-            if (bytes_ > most_bytes || now >= queue.timeout ||
-                !peers.is_fetching(topic, queue.awaits))
-                found.push_back(topic);
+            const bool is_pending =
+                context.peer_sync->is_fetching(topic, queue.awaits) ||
+                (queue.awaits_type &&
+                 std::ranges::any_of(context.groups.of_topic(topic), lacks_keys));
+            if (bytes_ > most_bytes || now >= queue.timeout || !is_pending) found.push_back(topic);
         }
         return found;
     }
@@ -62,6 +82,7 @@ class DelayedSamples {
     struct Queue {
         MonoTime timeout{};
         MonoTime awaits{};
+        bool awaits_type{false};
         std::size_t bytes{0};
         std::vector<Entry> entries{};
     };

@@ -305,6 +305,14 @@ void LossTable::on_group_removed(const GroupKey& key) {
     if (groups_.size() > most_orphaned_losses) clear(key);
 }
 
+void LossTable::on_recorded_by_peer(const ServedGroup& group,
+                                    std::map<Guid, SequenceNumber> sources) {
+    std::map<Guid, SequenceNumber>& known = recorded_by_peer_[group.meta.key];
+    std::erase_if(known, [&](const auto& entry) { return !group.writers.contains(entry.first); });
+    sources.merge(known);
+    known = std::move(sources);
+}
+
 bool LossTable::is_recorded_by_peer(const GroupKey& key, const SampleId& id) const {
     const auto sources = recorded_by_peer_.find(key);
     if (sources == recorded_by_peer_.end()) return false;

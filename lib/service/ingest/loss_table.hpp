@@ -38,10 +38,8 @@ class LossTable {
     // Another daemon has sent the group's history, which lacks these samples.
     void add_inherited(const ServedGroup& group, Loss loss, Now now);
     // Another daemon has recorded each source up to that number without a loss, and has sent all
-    // that the group would retain of it. Replaces the earlier list.
-    void on_recorded_by_peer(const GroupKey& key, std::map<Guid, SequenceNumber> sources) {
-        recorded_by_peer_[key] = std::move(sources);
-    }
+    // that the group would retain of it. Of the earlier list, only the discovered writers stay.
+    void on_recorded_by_peer(const ServedGroup& group, std::map<Guid, SequenceNumber> sources);
     // Raises SampleLost, after the fetch if other daemons may still fill the recorded loss.
     void report_lost(const ServedGroup& group,
                      const SourceWriter& writer,

@@ -25,10 +25,13 @@ class RecentCopies {
     }
 
     // Adds the sources that may outdate a sample of the writer; see
-    // store::AppendBatch::Entry::rivals. Only a backlog can lose to a clock that is ahead.
+    // store::AppendBatch::Entry::rivals. Only a backlog from an unverified clock can lose to a
+    // clock that is ahead. `is_verified`: the sample is late by a clock that agrees with the
+    // daemon's.
     void add_rivals(const ServedGroup& group,
                     const SourceWriter& writer,
                     WallTime written,
+                    bool is_verified,
                     MonoTime now,
                     std::vector<SampleId>& rivals) const {
         if (now > until_) return;
@@ -37,7 +40,7 @@ class RecentCopies {
             return;
         for (const Guid& author : group.authors) {
             const auto found = sources_.find(author);
-            if (found != sources_.end() && (is_backlog || !found->second))
+            if (found != sources_.end() && ((is_backlog && !is_verified) || !found->second))
                 rivals.push_back({author, {}});
         }
     }

@@ -2,7 +2,6 @@
 
 #include "types/topic_keys.hpp"
 
-#include "discovery/client_marks.hpp"
 #include "discovery/peer_facts.hpp"
 #include "model/put_writer.hpp"
 #include "service/ingest/lost_range.hpp"
@@ -55,21 +54,6 @@ MonoTime earliest_time(const SourceWriter& source, Timestamp written, Now now) {
     if (source.location.is_local) return now.mono - age;
     if (std::chrono::abs(age) <= clock_tolerance) return now.mono - age - clock_tolerance;
     return now.mono - std::max(age, Timing::periodic_repair);
-}
-
-// Adds the group's sources whose timestamps are from the writer's own verified clock.
-void add_same_clock(const SourceTable& sources,
-                    const ServedGroup& group,
-                    const SourceWriter& writer,
-                    std::vector<SampleId>& rivals) {
-    if (writer.clock != WriterClock::synchronized) return;
-    for (const Guid& author : group.authors) {
-        const Publisher& other = sources.of(author);
-        if (other.seen_clock == WriterClock::synchronized && !other.is_of_earlier_boot &&
-            other.location.is_local == writer.location.is_local &&
-            discovery::have_same_host(other.location, writer.location))
-            rivals.push_back({author, {}});
-    }
 }
 
 // A live writer's gap is no loss as far as copies have filled it. With depth 1, the numbers
@@ -215,7 +199,7 @@ void Recorder::take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now n
     }
     if (!note_copy_of_live(participant_, group, verdict.meta.id))
         known->last_missed = std::max(known->last_missed, verdict.meta.id.number);
-    recent_copies_.note(verdict.meta, now);
+    order_.on_copy(verdict.meta, now);
     group.missed.on_copy(verdict.meta.id);
     if (!group.has_writer_of(source))
         publishers_.on_sample(group, verdict.meta, sample.payload.view());
@@ -244,25 +228,12 @@ void Recorder::note_copy(ServedGroup& group,
 }
 
 void Recorder::on_fetched(ServedGroup& group, const std::map<Guid, SequenceNumber>& recorded) {
-    if (!recorded.empty()) losses_.on_recorded_by_peer(group.meta.key, recorded);
+    if (!recorded.empty()) losses_.on_recorded_by_peer(group, recorded);
     for (auto& [guid, writer] : group.writers) {
         writer.stored_through =
             std::max(writer.stored_through, publishers_.sources().of(writer.source).copied_through);
-        if (recorded.contains(guid)) rank_as_copy(group, writer, recorded.at(guid));
+        if (recorded.contains(guid)) order_.rank_as_copy(group, writer, recorded.at(guid));
     }
-}
-
-// Another daemon has recorded the writer's backlog in time, so its arrival here says nothing.
-bool Recorder::rank_as_copy(const ServedGroup& group,
-                            const SourceWriter& writer,
-                            SequenceNumber number) {
-    SourceTable& sources = publishers_.sources();
-    const SampleId id{writer.source, number};
-    if (!losses_.is_recorded_by_peer(group.meta.key, id) ||
-        discovery::forgets_acknowledged(writer.data.vendor, writer.data.qos.durability))
-        return false;
-    if (!sources.has_verified_clock(id.writer)) sources.on_copied(id);
-    return true;
 }
 
 std::vector<CopiedSource> Recorder::take_copied() {
@@ -270,105 +241,6 @@ std::vector<CopiedSource> Recorder::take_copied() {
     for (const CopiedSource& copied : copied_)
         publishers_.sources().on_copied({copied.source, copied.last_missed});
     return std::exchange(copied_, {});
-}
-
-// A sample that arrives in time is ordered by its arrival, whatever its timestamp says. One from a
-// writer's backlog, as after a restart of the daemon or an outage, may be older than stored ones.
-Duration Recorder::clock_error(const ServedGroup& group,
-                               SourceWriter& source,
-                               const SetMember& sample,
-                               MonoTime now) {
-    const Timestamp written = sample.meta.source_timestamp;
-    if (!written.valid() || sample.meta.id.writer != source.source) return infinite_duration;
-    const Duration delay = sample.received - to_wall_time(written);
-    const bool is_in_time = std::chrono::abs(delay) <= clock_tolerance;
-    if (delay > clock_tolerance && !source.location.is_local)
-        source.first_samples.note_delay(delay, now);
-    source.first_samples.note(sample.meta.id.number,
-                              to_wall_time(written),
-                              delay > std::min<Duration>(clock_tolerance, now - group.opened),
-                              now);
-    WriterClock seen = WriterClock::synchronized;
-    if (!is_in_time) seen = delay > Duration{} ? WriterClock::not_ahead : WriterClock::unknown;
-    // One timestamp in the future shows a clock that is ahead.
-    if (source.clock != seen &&
-        (!source.clock || is_in_time || source.clock == WriterClock::not_ahead))
-        publishers_.sources().on_clock(source.source, source.clock.emplace(seen));
-    // After a quick restart a backlog seems to be in time, but ownership depends on its true order.
-    const bool is_starting = now < after(group.opened, Timing::periodic_repair);
-    if (is_in_time && !(is_starting && group.meta.key.ownership == OwnershipKind::exclusive))
-        return infinite_duration;
-    // An application may set timestamps of its own, so a local writer must also have been seen to
-    // use the clock, unless the daemon is only just catching up with the topic.
-    const bool is_catching_up = source.location.is_local && is_starting;
-    const bool is_by_source =
-        group.meta.qos.destination_order == DestinationOrderKind::by_source_timestamp;
-    if (delay < Duration{} ||
-        !(is_catching_up || is_by_source ||
-          publishers_.sources().of(source.source).seen_clock == WriterClock::synchronized))
-        return infinite_duration;
-    return source.location.is_local ? Duration{} : clock_tolerance;
-}
-
-std::vector<SampleId> Recorder::rivals_of(const ServedGroup& group, const SourceWriter& source) {
-    std::vector<SampleId> rivals;
-    for (const auto& [guid, other] : group.writers) {
-        const bool share_host = source.location.is_local == other.location.is_local &&
-                                discovery::have_same_host(source.location, other.location);
-        if (source.first_samples.yields_to(other.first_samples, share_host, group.opened))
-            rivals.push_back({other.source, other.first_samples.first_number()});
-    }
-    return rivals;
-}
-
-void Recorder::check_order(const ServedGroup& group,
-                           SourceWriter& source,
-                           WallTime written,
-                           Now now) {
-    if (source.location.is_local || source.is_order_reported ||
-        now.wall - written <= clock_tolerance)
-        return;
-    const auto has_later = [&](const ServedGroup* other) {
-        return other->last_written > written &&
-               other->authors.size() > other->authors.count(source.source);
-    };
-    const GroupKey& key = group.meta.key;
-    if (std::ranges::none_of(context_.groups.of_topic(key.topic), has_later)) return;
-    source.is_order_reported = true;
-    const auto delay = (now.wall - written) / std::chrono::milliseconds{1};
-    context_.report(
-        make_event(EventKind::OrderUnverified,
-                   {{"topic", key.topic},
-                    {"writer", to_string(source.data.guid)},
-                    {"delay", std::to_string(delay) + "ms"},
-                    {"effect", "the sample may count as newer than those that arrived before it"},
-                    {"cure", "publish the current value again, and synchronize the clocks"}}),
-        key.topic,
-        now);
-}
-
-Recorder::Order Recorder::order_of(ServedGroup& group,
-                                   SourceWriter& source,
-                                   const SetMember& sample,
-                                   Now now) {
-    if (!sample.meta.source_timestamp.valid()) return {};
-    const WallTime written = to_wall_time(sample.meta.source_timestamp);
-    const bool is_own = sample.meta.id.writer == source.source;
-    Order order{clock_error(group, source, sample, now.mono)};
-    const bool is_unverified_backlog =
-        is_own && order.clock_error == infinite_duration && source.first_samples.is_catching_up();
-    if (is_unverified_backlog) order.rivals = rivals_of(group, source);
-    if (is_unverified_backlog && rank_as_copy(group, source, sample.number)) order.clock_error = {};
-    // A writer with the client header goes on when another daemon has stored its sample, so the
-    // next writer's value may overtake that sample here.
-    if (is_own && written < group.last_written && group.last_written <= now.wall &&
-        discovery::relies_on_service(source.data))
-        add_same_clock(publishers_.sources(), group, source, order.rivals);
-    if (is_own) recent_copies_.add_rivals(group, source, written, now.mono, order.rivals);
-    if (order.clock_error == infinite_duration && sample.number > source.stored_through)
-        check_order(group, source, written, now);
-    group.last_written = std::max(group.last_written, written);
-    return order;
 }
 
 void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, Now now) {
@@ -383,7 +255,7 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
         !group.is_outranked(source))
         group.last_value = {source.source,
                             earliest_time(source, sample.meta.source_timestamp, now)};
-    auto [error, rivals] = order_of(group, source, sample, now);
+    auto [error, rivals] = order_.rank(group, source, sample, now);
     if (group.lacks_newest && !group.is_outranked(source)) group.lacks_newest = false;
     publishers_.on_sample(group, sample.meta, sample.payload.view());
     if (group.policy.skips_streams && source.pace.is_stream_after_sample(now.mono) &&

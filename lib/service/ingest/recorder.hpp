@@ -8,8 +8,8 @@
 #include "service/core/writer_news.hpp"
 #include "service/ingest/daemon_copies.hpp"
 #include "service/ingest/loss_table.hpp"
-#include "service/ingest/recent_copies.hpp"
 #include "service/ingest/relayed_sources.hpp"
+#include "service/ingest/sample_order.hpp"
 #include "service/ingest/sample_verdict.hpp"
 #include "service/ros/publishers.hpp"
 
@@ -87,27 +87,8 @@ class Recorder {
         SequenceNumber received;
         MonoTime since{};
     };
-    // How the store ranks a sample; see store::AppendBatch::Entry.
-    struct Order {
-        Duration clock_error{infinite_duration};
-        std::vector<SampleId> rivals{};
-    };
     void skip(ServedGroup& group, SourceWriter& source, const rtps::ReceivedSample& range, Now now);
     void add(ServedGroup& group, SourceWriter& source, SetMember sample, Now now);
-    [[nodiscard]] Order order_of(ServedGroup& group,
-                                 SourceWriter& source,
-                                 const SetMember& sample,
-                                 Now now);
-    [[nodiscard]] Duration clock_error(const ServedGroup& group,
-                                       SourceWriter& source,
-                                       const SetMember& sample,
-                                       MonoTime now);
-    // The live writers that may outdate the last sample of the writer's backlog.
-    [[nodiscard]] static std::vector<SampleId> rivals_of(const ServedGroup& group,
-                                                         const SourceWriter& source);
-    // For a sample that is ordered by its arrival: reports if its timestamp disagrees.
-    void check_order(const ServedGroup& group, SourceWriter& source, WallTime written, Now now);
-    bool rank_as_copy(const ServedGroup& group, const SourceWriter& writer, SequenceNumber number);
     void hold(SourceWriter& source, ServedGroup& group, SetMember member);
     void end_set(ServedGroup& group, SourceWriter& source, EndedSet ended, Now now);
     void note_live(ServedGroup& group, const SetMember& sample, bool is_late);
@@ -132,7 +113,7 @@ class Recorder {
     std::vector<CopiedSource> copied_;
     std::set<Guid> streams_;
     std::set<Guid> unstored_;
-    RecentCopies recent_copies_;
+    SampleOrder order_{context_, publishers_.sources(), losses_};
     std::uint64_t samples_taken_{0};
 };
 

@@ -91,6 +91,9 @@ void WriterMoves::on_copied(const store::WriterCopied& copied, Now now) {
     if (!invariant(copies_.contains(source), "the store copies only what it is asked to")) return;
     if (copied.restarted_after != 0) sources_.on_restarted(source, copied.restarted_after);
     keep_order(copied);
+    // The copies have new arrival numbers, so only their timestamps rank them against older
+    // arrivals.
+    if (!copied.moved.others.empty()) sources_.on_overtaken(source, {{}, to_timestamp(now.wall)});
     // The originals and the record stay, so the next run tries again.
     if (!copied.is_complete) return;
     copies_.at(source).last = copied.last;

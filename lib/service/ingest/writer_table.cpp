@@ -34,6 +34,48 @@ void note_missed(ServedGroup& group,
                           writer.location});
 }
 
+// Whether the sample may lose to another writer's, by ownership or because it is late, and the type
+// that shows the instances of both is still being requested.
+bool needs_key_to_rank(const ServedGroup& group,
+                       const SourceWriter& writer,
+                       const rtps::ReceivedSample& sample,
+                       WallTime now) {
+    const GroupKey& key = group.meta.key;
+    if (!group.types.holds_up_keyless_writers() || !key.keyed || sample.irrelevant ||
+        group.authors.size() == group.authors.count(writer.source))
+        return false;
+    return key.ownership == OwnershipKind::exclusive ||
+           (sample.source_timestamp.valid() &&
+            to_wall_time(sample.source_timestamp) <
+                std::min(group.last_written, now - clock_tolerance));
+}
+
+// The store has no timestamp of a sample that has lost to another writer's, but the crashed run of
+// the writer's program may still be matched.
+store::WriterResumed with_earlier_runs(store::WriterResumed stored,
+                                       const ServedGroup& group,
+                                       const Guid& source) {
+    for (const auto& [guid, run] : group.writers) {
+        if (run.source != source || run.samples == 0 || stored.is_exact) continue;
+        const WallTime written = run.first_samples.last_written();
+        if (written > (stored.newest.valid() ? to_wall_time(stored.newest) : WallTime::min()))
+            stored.newest = to_timestamp(written);
+    }
+    return stored;
+}
+
+// The sources with a persistence GUID that have restarted without their database, and not written.
+std::vector<Guid> empty_writers(const participant::Participant& ingest, const ServedGroup& group) {
+    std::vector<Guid> sources;
+    for (const auto& [guid, writer] : group.writers) {
+        const auto status = ingest.writer_status(guid);
+        if (writer.source != guid && status && status->heartbeat_seen &&
+            status->announced_last.value == 0)
+            sources.push_back(writer.source);
+    }
+    return sources;
+}
+
 }  // namespace
 
 SourceWriter& WriterTable::add(ServedGroup& group, const discovery::EndpointData& writer, Now now) {
@@ -196,7 +238,9 @@ const discovery::EndpointData* WriterTable::on_resumed(const store::WriterResume
     const bool is_checked = writer.is_resumed && writer.source != writer.data.guid && !is_same;
     writer.stored_through =
         is_checked ? SequenceNumber{} : std::max(writer.stored_through, resumed.writer.last_safe);
-    if (is_checked) checks_.insert_or_assign(writer.data.guid, IncarnationCheck(resumed));
+    if (is_checked)
+        checks_.insert_or_assign(
+            writer.data.guid, IncarnationCheck(with_earlier_runs(resumed, group, writer.source)));
     match(
         group, writer, is_relayed || is_checked ? SequenceNumber{} : resumed.writer.last_safe, now);
     if (sources_.is_listed_after_crash(writer.data, participant_.spdp()))
@@ -295,6 +339,8 @@ bool WriterTable::delay(ServedGroup& group,
             peers.is_fetching(topic, now.mono))
             delayed_.delay(topic, now.mono);
     }
+    if (needs_key_to_rank(group, source, sample, now.wall))
+        delayed_.delay_for_type(topic, now.mono);
     if (!delayed_.delays(topic)) return false;
     // Replay keeps its doubts only about sources that have written.
     if (!sample.irrelevant && !group.authors.contains(source.source))
@@ -310,6 +356,14 @@ void WriterTable::record(ServedGroup& group,
     if (!sample.irrelevant && !std::exchange(source.has_written, true))
         parts_.publishers.on_first_write(group, source, describe(source), now.mono);
     sets_.take(group, source, sample, now);
+}
+
+bool WriterTable::delays(const std::string& topic, const SampleId& last) const {
+    return delayed_.has(topic, [&](const rtps::ReceivedSample& sample) {
+        const ServedGroup* const group = context_.groups.of_writer(sample.writer);
+        return group != nullptr && group->writers.at(sample.writer).source == last.writer &&
+               (last.number.value == 0 || sample.first <= last.number);
+    });
 }
 
 void WriterTable::record_delayed(const std::string& topic) {
@@ -358,7 +412,7 @@ bool WriterTable::take_samples(Now now) {
         }
     }
     participant_.samples().clear();
-    for (const std::string& topic : delayed_.due(*context_.peer_sync, now.mono))
+    for (const std::string& topic : delayed_.due(context_, now.mono))
         record_delayed(topic);
     sets_.release(now.mono);
     for (const Guid& writer : restarted) {
@@ -557,6 +611,7 @@ void WriterTable::report_unreceived(const ServedGroup& group,
     if (!status || (!status->heartbeat_seen && status->samples == 0)) {
         // A writer that waits for a match is heard once it has one.
         if (forgets && !source.is_resumed && !group.authors.contains(source.source) &&
+            !parts_.losses.is_recorded_by_peer(group.meta.key, {source.source, {}}) &&
             data.qos.reliability == ReliabilityKind::reliable)
             parts_.losses.add(group, source, loss, later, now);
         return;
@@ -644,6 +699,7 @@ void WriterTable::retire(const ServedGroup& group,
     store::WriterGone gone{group.handle, source, now.wall, {}, std::move(ending.name), ending.how};
     if (ended != nullptr) {
         gone.disposes_after = ended->disposes_after;
+        if (gone.disposes_after) gone.empty_writers = empty_writers(participant_, group);
         gone.is_final = ended->writer == source && (ended->has_exited || ending.has_closed_port);
     }
     context_.commands.emplace_back(std::move(gone));

@@ -66,6 +66,8 @@ class WriterTable {
     void on_copied(const ServedGroup& group, const Guid& source, Now now);
     // See DelayedSamples.
     [[nodiscard]] bool delays(const std::string& topic) const { return delayed_.delays(topic); }
+    // Whether a sample or gap of the source waits that is not above `last`. Number 0: any.
+    [[nodiscard]] bool delays(const std::string& topic, const SampleId& last) const;
     void record_delayed(const std::string& topic);
     // Tells the store the writer's QoS again, under `contract`.
     void update_qos(const ServedGroup& group, const SourceWriter& writer, const Contract& contract);
@@ -120,7 +122,7 @@ class WriterTable {
     [[nodiscard]] OwnerWatch& owners() { return owners_; }
 
   private:
-    // True: the sample waits for a fetch from other daemons.
+    // True: the sample waits; see DelayedSamples.
     [[nodiscard]] bool delay(ServedGroup& group,
                              SourceWriter& source,
                              rtps::ReceivedSample& sample,

@@ -43,11 +43,17 @@ bool may_send_outdated(const ReaderScope& scope) {
     });
 }
 
-bool has_missed_remote_value(const ReaderScope& scope) {
-    return std::ranges::any_of(scope.competing_groups(), [](const ServedGroup* group) {
-        return std::ranges::any_of(group->missed.all(), [](const MissedSamples::Entry& entry) {
-            return !entry.location.is_local;
-        });
+// Whether a writer on another host is live and has written, or the daemon has missed its value.
+bool has_remote_value(const ReaderScope& scope) {
+    const auto is_missed = [](const MissedSamples::Entry& entry) {
+        return !entry.location.is_local;
+    };
+    const auto has_written = [](const auto& entry) {
+        return !entry.second.location.is_local && entry.second.has_written;
+    };
+    return std::ranges::any_of(scope.competing_groups(), [&](const ServedGroup* group) {
+        return std::ranges::any_of(group->missed.all(), is_missed) ||
+               std::ranges::any_of(group->writers, has_written);
     });
 }
 
@@ -73,9 +79,8 @@ MonoTime known_writers_until(const ReaderScope& scope) {
         until = std::max(until, after(reader.present_since, search));
     // An autodisposing writer that is only behind the reader's link must not be taken for ended.
     if (!reader.settling.autodisposing().empty()) until = std::max(until, reader.link_settles);
-    // A reader seems confined until its next multicast, and may have a remote writer's missed
-    // value.
-    if (reader.precedes_daemon && reader.location.is_confined && has_missed_remote_value(scope))
+    // A reader seems confined until its next multicast, and may have a remote writer's value.
+    if (reader.precedes_daemon && reader.location.is_confined && has_remote_value(scope))
         until = std::max(until, after(reader.present_since, Timing::periodic_repair));
     return until;
 }
@@ -117,10 +122,14 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
 
     // A round that may send a value also waits for undiscovered writers. The correction of an older
     // value that the daemon has sent is too urgent to wait for the reader's link.
-    if (may_be_outdated || (is_resend && wants_newest(group, reader))) {
-        const MonoTime link = order.sent.empty() ? link_until(scope) : MonoTime::min();
-        result.returning_until = std::max({result.returning_until, link, new_writers_until(scope)});
-    }
+    const bool sends_value = may_be_outdated || (is_resend && wants_newest(group, reader));
+    if (sends_value)
+        result.returning_until = std::max(result.returning_until, new_writers_until(scope));
+    // After an outage, a log can also overwrite a value at a KEEP_LAST reader.
+    const bool ends_with_newest = reader.rule.kind != OrderingRule::Kind::log &&
+                                  !reader.is_daemon() && (is_resend || reader.was_cut_off);
+    if ((sends_value || ends_with_newest) && order.sent.empty())
+        result.returning_until = std::max(result.returning_until, link_until(scope));
     if (is_resend && !(has_lacks && group.policy.is_cover())) return result;
 
     // The reader's first samples, and all of crash cover, also wait for the topic's rule.

@@ -224,7 +224,7 @@ void Delivery::update_reader(const LateReader& announced, MonoTime now) {
             const bool is_new_in_reach = facts_.writer_state(group_, source, reader).is_foreign &&
                                          !facts_.writer_state(group_, source, announced).is_foreign;
             if (is_new_in_reach) resend(reader.data.guid, source);
-            reader.settling.on_unconfined(source, is_new_in_reach && reader.has_replay);
+            reader.settling.on_unconfined(source, is_new_in_reach);
         }
     }
     reader.location = announced.location;

@@ -83,7 +83,11 @@ MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
                            std::ranges::none_of(reader.round.input().shares, is_relayed) &&
                            (is_requested || !doubts.lacks.empty() || !doubts.order.sent.empty());
     std::erase_if(decision.promised, [&](const auto& entry) {
-        const Pair* const sender = reader.settling.sender_of(entry.first);
+        // A writer that has restarted its numbers holds other samples under them.
+        const bool has_restarted =
+            facts_.writer_state(group_, entry.first, reader).restarted_after >
+            reader.round.input().writer(entry.first).restarted_after;
+        const Pair* const sender = has_restarted ? nullptr : reader.settling.sender_of(entry.first);
         if (sender == nullptr) {
             reader.orphaned.add(entry.second);
             reader.round.on_writer_silent(entry.first);

@@ -59,16 +59,11 @@ bool has_just_started(const LateReader& reader) {
     return after(reader.created, Timing::periodic_repair) > reader.appeared;
 }
 
-// Whether the writer's depth can drop samples of the reader's history.
-bool keeps_too_little(const SourceWriter& writer, const LateReader& reader) {
-    return !reader.rule.drops_older() && depth_of(writer.data);
-}
-
 // How long discovery and the first repair take while both participants answer every probe.
 Duration time_to_settle(const Window& window,
                         const SourceWriter& writer,
                         const LateReader& reader) {
-    if (keeps_too_little(writer, reader))
+    if (keeps_too_little(writer, reader.rule))
         return Timing::first_repair +
                (window.is_between_hosts ? Timing::endpoint_discovery : Timing::probe_answer);
     // A writer that exits on the daemon's first acknowledgement took the daemon for its reader.
@@ -120,6 +115,7 @@ WriterState recorded_state(const ServedGroup& group,
     state.has_other_type = have_other_type_hash(group.replay.qos, reader.data.qos);
     state.is_observed = is_observed(group);
     state.clock = publisher.clock();
+    state.overtaken = publisher.overtaken;
     state.restarted_after = publisher.restarted_after;
     if (publisher.origin == Publisher::Origin::discovered && !publisher.location.host.empty())
         state.host = std::hash<std::string>{}(publisher.location.host);
@@ -271,7 +267,7 @@ Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader)
         window.written = status->committed;
 
     // What can go wrong until they have?
-    window.may_drop = !serves_history || keeps_too_little(writer, reader);
+    window.may_drop = !serves_history || keeps_too_little(writer, reader.rule);
     window.competes = serves_history && has_old_samples(window, writer, reader);
     window.writes_early = serves_history && window.is_writer_new && relies_on_service;
 

@@ -140,8 +140,7 @@ void add_answers(const ReaderScope& scope, RoundInput& input) {
         if (!input.is_cover && settling.sender_of(source) == nullptr)
             input.writers[source].is_live = false;
         // The writer may have sent what it held, although the daemon does not count on that.
-        const bool has_met =
-            pair.has_ended() && pair.traits.serves_history && input.writer(source).is_heard;
+        const bool has_met = pair.traits.serves_history && input.writer(source).is_heard;
         if ((is_silent && has_met) ||
             (!pair.held().empty() && (is_silent || !may_keep_history(scope.group, source))))
             input.writers[source].heard_after = 0;

@@ -278,6 +278,10 @@ bool PayloadFetcher::screen(const Target& to, const Stored& sample, Outgoing& re
     const bool is_outdated = round.is_outdated(listed, comes_last(listed, round));
     const bool drops = may_drop(delivery, reader);
     if (is_outdated && drops) return false;
+    // A repeat may have waited for another group, and is needless after a newer live value.
+    if (reader.decision.repeats.contains(sample.arrival) && round.is_replaced(listed) &&
+        (!reader.shares_position() || delivery.readers().size() == 1))
+        return false;
     if (goes_by_frames(group) && !screen_frames(to, sample, replay)) return false;
     replay.instance = drops ? reader.rule.series_of(listed.instance, source) : 0;
     if (listed.instance == 0 || listed.lifecycle == Lifecycle::unregister) return true;
@@ -319,7 +323,8 @@ void PayloadFetcher::on_live(const LiveSample& live, MonoTime now) {
         for (const auto& [guid, reader] : delivery->readers()) {
             const OrderingRule& rule = reader.rule;
             const bool is_concerned =
-                reader.state != LateReader::State::done && rule.drops_older() &&
+                reader.state != LateReader::State::done &&
+                (rule.drops_older() || !reader.decision.repeats.empty()) &&
                 !reader.round.input().is_requested &&
                 (live.group == &group || deliveries_.find(live.group->replay.guid.entity, guid)) &&
                 !facts_.writer_state(*live.group, live.id.writer, reader).is_foreign;

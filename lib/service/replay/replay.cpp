@@ -134,8 +134,12 @@ void Replay::on_writer_ended(const EndedWriter& ended, Now now) {
         std::erase_if(reported_crashes_, is_gone);
     if (is_gone(ended.writer)) reported_crashes_.erase(ended.writer);
     if ((is_news || !reported_crashes_.contains(ended.writer)) &&
-        ended.group->authors.contains(ended.source))
+        ended.group->authors.contains(ended.source)) {
+        if (ended.has_exited && ended.group->policy.is_shared_with_daemons &&
+            ended.group->meta.key.ownership == OwnershipKind::exclusive)
+            context_.peer_sync->announce_exit(ended.writer);
         tell_daemons(*ended.group);
+    }
     for (Delivery* delivery : deliveries_.wake_topic(ended.group->meta.key.topic))
         delivery->on_writer_ended(ended, now.mono);
 }

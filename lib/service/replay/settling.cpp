@@ -232,8 +232,8 @@ void Settling::open_outage_windows(const ReaderScope& scope, const Outage& outag
     for (const ServedGroup* group : scope.competing_groups()) {
         for (const auto& [guid, writer] : group->writers) {
             window.competes = group->authors.contains(writer.source);
-            window.may_drop = scope.decider().has_windows() && !scope.reader.rule.drops_older() &&
-                              depth_of(writer.data);
+            window.may_drop =
+                scope.decider().has_windows() && keeps_too_little(writer, scope.reader.rule);
             Pair* const pair = pair_with(scope, writer);
             if (pair == nullptr) continue;
             if (outage.is_long() || pair->traits.crosses_link) pair->open(window);
@@ -258,15 +258,16 @@ void Settling::on_copied(const Guid& source, Arrival after) {
     doubts_.add(source, {after}, resend_after_copy);
 }
 
-void Settling::on_unconfined(const Guid& source, bool is_overtaken) {
+void Settling::on_unconfined(const Guid& source, bool is_new_in_reach) {
     doubts_.order.competing.insert(source);
-    if (!is_overtaken) return;
+    // The daemon has sent its values without regard to that source, with any group.
+    if (!is_new_in_reach || (served_ == MonoTime::min() && !doubts_.order.follows_replay())) return;
     doubts_.order.overtaken.insert(source);
     doubts_.order.summary = 0;
 }
 
 void Settling::on_writer_unconfined(const ReaderScope& scope, const Guid& source) {
-    on_unconfined(source, served_ != MonoTime::min());
+    on_unconfined(source, true);
     if (scope.decider().has_windows() && !scope.reader.was_served_before())
         doubts_.add(source, {}, resend_after_move);
 }
@@ -425,6 +426,8 @@ void Settling::rely_on(const ReaderScope& scope, const Guid& source, Arrival fir
         if (is_large) window.if_responsive = std::max(window.if_responsive, to_send);
         if (is_large || !window.may_drop)
             window.timeout = std::max({window.timeout, window.if_responsive, to_send});
+        if (const auto own = scope.group.writers.find(writer); own != scope.group.writers.end())
+            window.may_drop = window.may_drop || keeps_too_little(own->second, scope.reader.rule);
         pair.open(window);
         gather_evidence(scope, writer);
     }

@@ -35,8 +35,8 @@ class Settling {
         doubts_.add(source, {after}, resend_after_short_life);
     }
     // The reader had seemed confined to its host, so it may have the source's history after all.
-    // `is_overtaken`: the daemon has sent values without regard to that source.
-    void on_unconfined(const Guid& source, bool is_overtaken);
+    // `is_new_in_reach`: the source had seemed out of the reader's reach.
+    void on_unconfined(const Guid& source, bool is_new_in_reach);
     // Likewise for the source, which had seemed confined and now reaches the reader.
     void on_writer_unconfined(const ReaderScope& scope, const Guid& source);
     // The daemon sends a value, in the round of `sender`: the same reader with any group.

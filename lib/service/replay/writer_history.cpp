@@ -17,6 +17,10 @@ std::optional<WriterDepth> depth_of(const discovery::EndpointData& writer) {
     return WriterDepth{static_cast<std::size_t>(std::max(history.depth, 1)), true};
 }
 
+bool keeps_too_little(const SourceWriter& writer, const OrderingRule& rule) {
+    return !rule.drops_older() && depth_of(writer.data);
+}
+
 bool may_keep_history(const ServedGroup& group, const Guid& source) {
     return !discovery::forgets_acknowledged(discovery::vendor_of(source.prefix),
                                             group.meta.key.durability);

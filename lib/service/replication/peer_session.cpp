@@ -68,6 +68,8 @@ void PeerSession::on_message(SyncMessage message, MonoTime now) {
             !parts_.context.groups.of_topic(request.topic).empty())
             declined_topics_.insert(request.topic);
     }
+    // The goodbyes of later exits reach this daemon too, behind the writers' last samples.
+    if (!received_) missed_exits_ = message.exits;
     received_ = std::move(message);
 }
 
@@ -133,10 +135,8 @@ std::vector<SyncReply> PeerSession::serve_requests(MonoTime now) {
         if (!reply && now < after(since, Timing::unreachable) &&
             expects_gap_samples(parts_, request))
             continue;
-        // The samples that have waited here may be those of the peer's gaps, and need another
-        // round.
-        const bool is_delayed =
-            !request.gaps.empty() && parts_.ingest.writers().delays(request.topic);
+        // The samples that have waited here need another round.
+        const bool is_delayed = delays_gap_samples(parts_, request);
         if ((std::exchange(was_delayed, is_delayed) && !is_delayed) || own_ticket == 0)
             own_ticket = parts_.context.next_ticket();
         if (!reply) reply = serve_sync_request(parts_, peer_, request, own_ticket, now);
@@ -147,6 +147,10 @@ std::vector<SyncReply> PeerSession::serve_requests(MonoTime now) {
 
 bool PeerSession::step(const SyncMessage& own, Now now) {
     read_message(own.run, now);
+    // A delayed announcement can bring the writer back, and its claims would outrank a standby.
+    for (const Guid& writer : missed_exits_)
+        parts_.ingest_side.remove_exited_writer(writer);
+    if (is_listing_overdue_) missed_exits_.clear();
     const bool lists =
         !has_listed_ && received_ &&
         parts_.replay_side.sedp().has_writers_of(peer_, received_->last_announcement);
@@ -166,6 +170,7 @@ bool PeerSession::step(const SyncMessage& own, Now now) {
     if (message != sent_) {
         sent_ = message;
         message.changes = own.changes;
+        message.exits = own.exits;
         parts_.replay_side.send_message(peer_, encode(message), now.mono);
     }
     return has_ended || lists;

@@ -63,6 +63,7 @@ class PeerSession {
     Buffer last_read_;
     std::optional<SyncMessage> received_;
     std::optional<SyncMessage> sent_;
+    std::vector<Guid> missed_exits_;  // those of the first message
     bool has_listed_{false};
     bool is_listing_overdue_{false};
     std::map<std::string, MonoTime> queue_;  // the topics that wait for a fetch, and since when

@@ -97,6 +97,11 @@ void Replication::announce_change(const std::string& topic) {
     if (!sessions_.empty()) due_ = MonoTime::min();
 }
 
+void Replication::announce_exit(const Guid& writer) {
+    if (own_.exits.size() == SyncMessage::most_exits) own_.exits.erase(own_.exits.begin());
+    own_.exits.push_back(writer);
+}
+
 bool Replication::is_fetching(const std::string& topic, MonoTime time) const {
     return early_topics_.contains(topic) || std::ranges::any_of(sessions_, [&](const auto& one) {
                return one.second.is_fetching(topic, time);

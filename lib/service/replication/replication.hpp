@@ -25,6 +25,7 @@ class Replication final : public PeerSync {
     void fetch(const std::string& topic, MonoTime now) override;
     void expect_peers(const std::string& topic) override;
     void announce_change(const std::string& topic) override;
+    void announce_exit(const Guid& writer) override;
     [[nodiscard]] bool is_fetching(const std::string& topic, MonoTime time) const override;
 
     // Whether another daemon may have had samples for the reader at `time` that this one lacks.

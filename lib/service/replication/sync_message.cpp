@@ -40,6 +40,7 @@ void sync_fields(Codec& codec, Value& v) {
         codec(v.run, v.receiver_run, v.last_announcement.value, v.last_change, v.changes);
         codec(v.caught_up_with, v.requests, v.replies);
         later_reply_fields(codec, v.replies);
+        if (!codec.has_ended()) codec(v.exits);
     } else if constexpr (std::same_as<Plain, GroupLoss>) {
         codec(v.writer.value, v.cause, v.samples, v.limit, v.gap, v.lifetime_ns);
     } else if constexpr (std::same_as<Plain, SyncRequest>) {

@@ -89,9 +89,10 @@ struct SyncReply {
 
 struct SyncMessage {
     static constexpr std::size_t most_requests = 16;
+    static constexpr std::size_t most_exits = 32;
     // Bounds that keep the whole message below wire::StringLimits::octets.
     static constexpr std::size_t most_request_bytes = 9'000;
-    static constexpr std::size_t most_change_bytes = 2'400;
+    static constexpr std::size_t most_change_bytes = 2'400;  // including the exits
 
     std::uint64_t run{0};           // of the sender; see ServiceAnnouncement
     std::uint64_t receiver_run{0};  // that the rest is about
@@ -104,6 +105,8 @@ struct SyncMessage {
     std::optional<std::uint64_t> caught_up_with{};
     std::vector<SyncRequest> requests{};
     std::vector<SyncReply> replies{};
+    // The last EXCLUSIVE writers whose goodbye the sender has received.
+    std::vector<Guid> exits{};
     friend bool operator==(const SyncMessage&, const SyncMessage&) = default;
 };
 

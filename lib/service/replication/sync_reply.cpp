@@ -117,6 +117,12 @@ bool expects_gap_samples(const DomainParts& parts, const SyncRequest& request) {
     });
 }
 
+bool delays_gap_samples(const DomainParts& parts, const SyncRequest& request) {
+    return std::ranges::any_of(request.gaps, [&](const SyncRequest::Gap& gap) {
+        return parts.ingest.writers().delays(request.topic, {gap.source, gap.last});
+    });
+}
+
 std::optional<SyncReply> serve_sync_request(const DomainParts& parts,
                                             const GuidPrefix& peer,
                                             const SyncRequest& request,
@@ -150,8 +156,7 @@ std::optional<SyncReply> serve_sync_request(const DomainParts& parts,
     reply.offers.resize(std::min(reply.offers.size(), SyncReply::most_offers));
     if (!reply.offers.empty()) return reply;
 
-    // A gap among this daemon's own delayed samples is no recorded loss yet.
-    bool is_pending = !request.gaps.empty() && parts.ingest.writers().delays(request.topic);
+    bool is_pending = delays_gap_samples(parts, request);
     const HistoryRequest history{ticket, request.held, request.is_first};
     for (const auto& [group, channel] : wanted) {
         const HistoryAnswer answer = send_history(parts, channel, history);

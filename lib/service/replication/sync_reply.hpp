@@ -15,5 +15,7 @@ namespace durability::service {
 
 // Whether a live writer is still to send this daemon what it has skipped at the other one.
 [[nodiscard]] bool expects_gap_samples(const DomainParts& parts, const SyncRequest& request);
+// Whether samples of the request's gaps wait here, and so are neither stored nor a recorded loss.
+[[nodiscard]] bool delays_gap_samples(const DomainParts& parts, const SyncRequest& request);
 
 }  // namespace durability::service

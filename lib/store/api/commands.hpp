@@ -209,6 +209,9 @@ struct WriterGone {
     // The writer belongs to another group now. This one drops its samples at once, without an
     // event, and answers with WriterForgotten if it has stored any.
     bool has_moved{false};
+    // With `disposes_after`: live sources that hold none of their stored samples, and so keep no
+    // instance alive.
+    std::vector<Guid> empty_writers{};
 };
 using durability::WriterQos;
 // Somebody is there who sends samples of that writer: what is kept of it has no date any more.

@@ -73,6 +73,7 @@ enum class RecordType : std::uint8_t {
     unpinned,          // the last pins that an operator has ended
     withheld_purge,    // a purge of a withheld topic
     moved_order,       // where a moved source's samples stand in a history
+    overtaken,         // the samples of a source that have arrived after newer ones
 };
 
 struct RecordSpec {
@@ -134,6 +135,7 @@ inline constexpr auto record_schema = std::to_array<RecordSpec>({
     {RecordType::unpinned,         RecordKind::store,    'u',        {1},               false},
     {RecordType::withheld_purge,   RecordKind::store,    'w',        {33},              false},
     {RecordType::moved_order,      RecordKind::identity, 'R',        {17},              true},
+    {RecordType::overtaken,        RecordKind::identity, 'T',        {17},              true},
 });
 // clang-format on
 

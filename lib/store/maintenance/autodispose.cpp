@@ -10,7 +10,8 @@ namespace {
 bool is_left_alive(const SegmentTable& segments,
                    const Group& group,
                    const SampleIndex::Entry& value,
-                   const InstanceKey& key) {
+                   const InstanceKey& key,
+                   std::span<const Guid> empty_writers) {
     const WriterIndex writer = segments[value.log].writer;
     std::vector<SampleIndex::Entry> samples = samples_of_instance(group, key);
     const bool has_changed = std::ranges::any_of(samples, [&](const SampleIndex::Entry& entry) {
@@ -18,7 +19,10 @@ bool is_left_alive(const SegmentTable& segments,
                (holds_value(entry.flags) || segments[entry.log].writer == writer);
     });
     if (has_changed || is_disposed(samples)) return false;
-    std::erase_if(samples, [&](const auto& entry) { return segments[entry.log].writer == writer; });
+    std::erase_if(samples, [&](const auto& entry) {
+        const WriterIndex other = segments[entry.log].writer;
+        return other == writer || std::ranges::count(empty_writers, group.writers[other].guid) > 0;
+    });
     return !holders_of(segments, group, samples).is_held;
 }
 
@@ -42,7 +46,7 @@ AppendBatch disposes_of(const SegmentTable& segments,
             return;
         const SampleIndex::Instance& instance = history.instance(entry.instance);
         if (instance.values == 0 || history.at(instance.newest_value).arrival != entry.arrival ||
-            !is_left_alive(segments, group, entry, instance.key))
+            !is_left_alive(segments, group, entry, instance.key, command.empty_writers))
             return;
         meta.id.number = next(meta.id.number);
         meta.key = instance.key;

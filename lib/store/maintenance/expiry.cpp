@@ -34,6 +34,25 @@ bool has_overdue_samples(const Group& group) {
            std::ranges::any_of(group.histories, is_too_old);
 }
 
+// Whether the entry is a dispose that has arrived behind another writer's lasting value with a
+// later timestamp. Its expiry would take that value along, and the value may be the newer.
+bool ends_later_value(const SegmentTable& segments,
+                      const Group& group,
+                      const SampleIndex::Entry& entry,
+                      WallTime now) {
+    if (!disposes(entry.flags) || entry.instance == SampleIndex::none) return false;
+    const WriterIndex writer = segments[entry.log].writer;
+    const InstanceKey& key =
+        group.histories[group.writers[writer].history]->index.instance(entry.instance).key;
+    return std::ranges::any_of(
+        samples_of_instance(group, key), [&](const SampleIndex::Entry& other) {
+            return holds_value(other.flags) && segments[other.log].writer != writer &&
+                   other.arrival < entry.arrival &&
+                   other.source_timestamp > entry.source_timestamp &&
+                   !is_expired(segments, group, other, now);
+        });
+}
+
 }  // namespace
 
 void Expiry::follow_clock(const Sweep& command) {
@@ -162,7 +181,9 @@ void Expiry::purge_lifespan(Group& group, WallTime now) {
     };
     if (std::ranges::none_of(group.writers, can_expire)) return;
     evictor_.evict_if(group, [&](const SampleIndex::Entry& entry) {
-        if (!is_expired(segments_, group, entry, now)) return false;
+        if (!is_expired(segments_, group, entry, now) ||
+            ends_later_value(segments_, group, entry, now))
+            return false;
         // Readers go by the wall clock, which may have stepped.
         const WallTime written = to_wall_time(entry.source_timestamp);
         const Duration age = clock_.age_of({entry.arrival, written}).certain;

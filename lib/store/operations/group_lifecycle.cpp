@@ -2,6 +2,7 @@
 
 #include "store/log/folders.hpp"
 #include "store/read/describe.hpp"
+#include "store/tables/arbiter.hpp"
 
 #include <fmt/format.h>
 
@@ -201,6 +202,7 @@ void GroupLifecycle::find_missing_keys(Group& group, Out& out) {
     if (found.empty()) return;
     buffer_.flush(group, out);
     make_histories(segments_, group, found);
+    Arbiter(group, segments_.slots()).record_found(found);
     if (evictor_.trim_histories(group, &out)) queue_.consider_group(group);
     group.work.checkpoint = true;
 }

@@ -1,7 +1,6 @@
 #include "store/tables/arbiter.hpp"
 
 #include "model/put_writer.hpp"
-#include "store/tables/instances.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -180,6 +179,17 @@ void Arbiter::record(const Candidate& sample, Ruling ruling) {
     group_.ownership.add(instance, {writer, claimed_at(group_, sample)});
     if (ruling == Ruling::accept)
         group_.ownership.drop_stronger(instance, writer, strengths(sample));
+}
+
+// Such a sample was accepted without a ruling, so it says nothing about stronger claims.
+void Arbiter::record_found(const FoundKeys& found) {
+    if (!is_exclusive(group_)) return;
+    visit_retained(group_, [&](const SampleIndex::Entry& entry, const SampleIndex& /*index*/) {
+        const auto key = found.find(entry.arrival);
+        const WriterIndex writer = logs_[entry.log]->writer;
+        if (key != found.end() && !group_.writers[writer].retired)
+            record({writer, &entry, &key->second.key, key->second.received}, Ruling::discard);
+    });
 }
 
 void Arbiter::finish_recovery() {

@@ -4,6 +4,7 @@
 // decide again.
 #pragma once
 
+#include "store/tables/instances.hpp"
 #include "store/tables/store_tables.hpp"
 
 #include <memory>
@@ -49,6 +50,8 @@ class Arbiter {
     [[nodiscard]] Ruling rule(const Candidate& sample) const;
     // Updates the claims of ownership for a sample that was ruled on, or read from a log.
     void record(const Candidate& sample, Ruling ruling);
+    // Adds the claims of stored samples that had no key when they arrived.
+    void record_found(const FoundKeys& found);
     // Ends recovery: retired writers own nothing, and all others are unconfirmed.
     void finish_recovery();
     // Bounds the memory of claims on instances of which nothing is retained.

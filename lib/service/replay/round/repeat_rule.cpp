@@ -46,7 +46,7 @@ class RepeatCheck {
 
     [[nodiscard]] bool is_newest_value() const {
         return round_.is_value(sample_) && !round_.input().gaps.has_unrecorded_writer &&
-               !round_.newest().outdates(rule_, sample_.instance, value_, store::max_arrival);
+               !round_.is_replaced(sample_);
     }
 
     // A value that the daemon would not serve is restored only to a reader that may have had it.

@@ -91,7 +91,6 @@ bool Round::follows_chosen(const store::ListedSample& sample) const {
 // --- events
 
 void Round::on_live_sample(const LiveSample& live) {
-    if (!input_.rule.drops_older()) return;
     OrderedValue value = service::value_of(live);
     // The writer has restarted its sequence numbers since the survey.
     const auto is_of_earlier_run = [&](const OrderedValue& known) {
@@ -245,7 +244,7 @@ OrderedValue Round::value_of(const store::ListedSample& sample) const {
     const WriterState& state = writer(sample.id.writer);
     OrderedValue value{
         .id = sample.id,
-        .order = {rank_of(sample), sample.source_timestamp, state.clock},
+        .order = {rank_of(sample), sample.source_timestamp, state.clock, state.overtaken},
         .is_live = state.is_live,
         .is_dispose = sample.lifecycle != Lifecycle::data || is_write_dispose(sample),
         .is_observed = state.is_observed,
@@ -268,6 +267,10 @@ bool Round::is_write_dispose(const store::ListedSample& sample) const {
         return other.id.writer != sample.id.writer && !other.is_dispose &&
                (other.is_live || other.order.received > rank_of(sample));
     });
+}
+
+bool Round::is_replaced(const store::ListedSample& sample) const {
+    return newest_.outdates(input_.rule, sample.instance, value_of(sample), store::max_arrival);
 }
 
 bool Round::is_outdated(const store::ListedSample& sample, bool comes_last) const {

@@ -68,6 +68,8 @@ class Round {
     [[nodiscard]] bool follows_dropped_value(const store::ListedSample& operation) const;
     // Whether the end of its writer has disposed the value's instance, which must stay disposed.
     [[nodiscard]] bool is_write_dispose(const store::ListedSample& sample) const;
+    // Whether the round knows a newer value of the sample's instance.
+    [[nodiscard]] bool is_replaced(const store::ListedSample& sample) const;
     // Whether the reader takes only the newest value, and may have a newer one when the sample
     // arrives. `comes_last`: the sample is sent after the rest of the round.
     [[nodiscard]] bool is_outdated(const store::ListedSample& sample,

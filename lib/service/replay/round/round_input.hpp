@@ -70,6 +70,7 @@ struct WriterState {
     std::size_t host{0};                   // see HostClock
     MonoTime last_heard{MonoTime::min()};  // min(): not in this run
     Arrival live_through{0};               // the last arrival at that time
+    Overtaken overtaken{};
 
     [[nodiscard]] bool is_disposed_by_reader() const {
         return has_ended && disposed_after != store::max_arrival;
