@@ -48,6 +48,7 @@ void ReplayWriter::lose_process(const GuidPrefix& process) {
     if (entry == processes_.end()) return;
     entry->second.contacted = entry->second.confirmed = entry->second.singly = false;
     entry->second.barriers.clear();
+    if (entry->second.has_skipped_tail) entry->second.numbers.retire();
 }
 
 void ReplayWriter::forget_process(const GuidPrefix& process, bool may_return) {
@@ -216,6 +217,7 @@ void ReplayWriter::close(const Guid& reader, std::span<const ArrivalRange> send,
             }
         }
     }
+    if (!std::ranges::equal(owned, target->share().open())) place.process->has_skipped_tail = true;
     target->close(owned, now);
     if (!owned.empty()) guard(*place.process, *target, now);
     // The reader may have acknowledged the open numbers to an earlier run of the daemon.

@@ -69,7 +69,7 @@ class ReplayWriter {
                ReplayReaderTraits traits);
     void unmatch(const Guid& reader);
     // Nothing was heard of the process for its lease. Should it come back, it may know this writer
-    // no longer; its numbers mean what they meant.
+    // no longer, or still be past the numbers that it has skipped. In that case it gets new ones.
     void lose_process(const GuidPrefix& process);
     // Its readers go, and what its numbers mean. Where it may return, the numbers are used up:
     // whoever comes from now on gets greater ones, because Fast DDS takes those that it has had of
@@ -147,9 +147,10 @@ class ReplayWriter {
   private:
     struct Process {
         ReplayNumbers numbers;
-        bool contacted{false};  // a HEARTBEAT went out to one of its readers
-        bool confirmed{false};  // an ACKNACK showed that one arrived
-        bool singly{false};     // see ReplayContext
+        bool has_skipped_tail{false};  // a reader has got a GAP for numbers that stand for samples
+        bool contacted{false};         // a HEARTBEAT went out to one of its readers
+        bool confirmed{false};         // an ACKNACK showed that one arrived
+        bool singly{false};            // see ReplayContext
         std::vector<std::unique_ptr<ReplayReader>> readers;
         // Numbers that are not sent until the readers they do not belong to know that.
         struct Barrier {

@@ -328,6 +328,17 @@ class ReaderJudge {
                std::ranges::any_of(model_.outcome.daemon_down, loses_sample);
     }
 
+    // Likewise the reader's link failed, and a writer beside the reader may have written unheard.
+    [[nodiscard]] bool is_repeat_cut_off(const Sample& older, std::size_t newer) const {
+        const Period repair{older.at, older.at + delivery_time + 4 * model_.scenario.link_delay};
+        const auto begins_then = [&](const Period& down) {
+            return repair.overlaps({down.from, down.from});
+        };
+        return reader_.is_remote && takes_history() &&
+               std::ranges::any_of(model_.outcome.link_down, begins_then) &&
+               may_have_missed_newer(newer);
+    }
+
     void judge_harm(const State& state) {
         if (!state.direct || rank(*state.last) >= rank(*state.direct)) return;
         const std::size_t newer = state.direct->operation;
@@ -368,7 +379,7 @@ class ReaderJudge {
             cause = Cause::received_in_that_order;
         } else if (may_seem_out_of_reach(newer)) {
             cause = Cause::seemed_confined;
-        } else if (is_repeat_interrupted(older, newer)) {
+        } else if (is_repeat_interrupted(older, newer) || is_repeat_cut_off(older, newer)) {
             cause = Cause::missed_newer;
         }
         return cause;
@@ -540,13 +551,32 @@ class ReaderJudge {
         });
     }
 
+    // Whether the writer had lost the reader in an outage of the link that the daemon cannot have
+    // seen, because it was down.
+    [[nodiscard]] bool is_lost_in_unseen_outage(std::size_t operation) const {
+        if (reader_.is_remote == model_.writer_of(operation).is_remote ||
+            model_.outcome.operations[operation].is_held)
+            return false;
+        const Time written = model_.written(operation);
+        return std::ranges::any_of(model_.outcome.link_down, [&](const Period& down) {
+            const auto hides = [&](const Period& off) {
+                return off.from < down.from + 1s && down.to <= off.to;
+            };
+            return record_.started < down.from && down.from <= written &&
+                   written < down.to + time_to_rediscover &&
+                   std::ranges::any_of(model_.outcome.daemon_down, hides);
+        });
+    }
+
     [[nodiscard]] Cause why_lacking(std::size_t operation) const {
         if (model_.received(operation) == never || is_dropped_unseen(operation))
             return Cause::never_received;
         if (may_seem_out_of_reach(operation)) return Cause::seemed_confined;
         const bool is_lost =
             is_addressed(operation) && !model_.outcome.operations[operation].is_held;
-        if (is_lost && !is_lost_in_visible_outage(operation)) return Cause::lost_by_writer;
+        if ((is_lost && !is_lost_in_visible_outage(operation)) ||
+            is_lost_in_unseen_outage(operation))
+            return Cause::lost_by_writer;
         // Cyclone DDS gives such a reader no history from a writer that its process already knows.
         if (reader_.process && reader_.vendor == Vendor::cyclone &&
             reader_.durability >= Durability::transient &&

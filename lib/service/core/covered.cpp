@@ -23,6 +23,7 @@ Arrival Covered::in_doubt_after() const {
 
 void Covered::come(Arrival last) {
     lacked_through.reset();
+    cut_off_writers.clear();
     if (is_there()) return;
     miss_also({until + 1, last});
     until = store::max_arrival;
@@ -38,6 +39,8 @@ void Covered::go(Arrival last) {
     if (!is_there()) return;
     for (const auto& [source, after] : std::exchange(unconfirmed, {})) {
         if (after < last) add_missing({after + 1, last});
+        // The source's history may still have followed newer values.
+        if (source != Guid{}) unconfirmed[source] = store::max_arrival;
     }
     miss_only(missing);
     until = std::max(last, missing.last());
@@ -94,6 +97,7 @@ bool Covered::note_doubts(const Unconfirmed& sources, Arrival unordered, bool re
     if (replaces) {
         unconfirmed.clear();
         unordered_after.reset();
+        unordered_through = store::max_arrival;
     }
     add_unconfirmed(sources);
     if (unordered < unordered_after.value_or(store::max_arrival)) unordered_after = unordered;

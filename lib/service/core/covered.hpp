@@ -7,6 +7,7 @@
 
 #include <map>
 #include <optional>
+#include <vector>
 
 namespace durability::service {
 
@@ -21,6 +22,9 @@ struct Covered {
     // Set while a sample that the daemon sent may have followed a newer one at the reader. Only
     // samples that arrived after this one can be the newer.
     std::optional<Arrival> unordered_after{};
+    // With `unordered_after`: the reader had acknowledged all of the daemon's samples before the
+    // later arrivals came.
+    Arrival unordered_through{store::max_arrival};
     // By source: the live writer may not have delivered the samples that arrived after this one, as
     // during discovery or an outage, and its history may still follow newer values. An empty GUID
     // stands for every source. So does the reader's own, if the next run cannot reach the reader.
@@ -39,6 +43,8 @@ struct Covered {
     std::map<Guid, Arrival> autodisposing{};
     // The end of `missing` before the reader's departure added mere doubts to it. Not stored.
     std::optional<Arrival> lacked_through{};
+    // Of a reader that has left: the writers on its host that were cut off with it. Not stored.
+    std::vector<Guid> cut_off_writers{};
 
     [[nodiscard]] bool is_there() const { return until == store::max_arrival; }
     [[nodiscard]] bool is_everything() const { return is_there() && missing.empty(); }

@@ -36,13 +36,17 @@ class FirstSamples {
     [[nodiscard]] bool is_catching_up() const {
         return has_backlog_ && last_arrived_ < after(began_, longest_backlog);
     }
+    // Whether the writer's host cannot have rebooted between `heard` and the last sample.
+    [[nodiscard]] bool is_in_same_boot(MonoTime heard) const {
+        return last_arrived_ < after(heard, shortest_reboot);
+    }
     // Whether another writer has a later timestamp than the last sample here, and that is better
     // evidence than the order of arrival. `opened`: when the daemon began to serve their group.
     [[nodiscard]] bool yields_to(const FirstSamples& other,
                                  bool share_host,
                                  MonoTime opened) const {
         if (!is_catching_up() || other.last_written_ <= last_written_) return false;
-        if (share_host) return last_arrived_ < after(other.last_arrived_, shortest_reboot);
+        if (share_host) return is_in_same_boot(other.last_arrived_);
         return other.has_backlog_ && last_arrived_ < after(opened, start_of_group);
     }
 

@@ -17,6 +17,16 @@ constexpr std::uint8_t flag_begun = 1;
 constexpr std::uint8_t flag_prefix = 2;  // its own follows: it is of another participant
 constexpr std::uint8_t flag_unordered = 4;
 constexpr std::uint8_t flag_unconfirmed = 8;
+// Covered::unordered_through is stored as an unconfirmed source that no writer can be.
+constexpr Guid unordered_through_key{{}, {0xffffffff}};
+
+Covered::Unconfirmed stored_sources(const Covered& covered) {
+    Covered::Unconfirmed sources = covered.unconfirmed;
+    if (covered.unordered_through != store::max_arrival &&
+        sources.size() < Covered::most_unconfirmed)
+        sources[unordered_through_key] = covered.unordered_through;
+    return sources;
+}
 // No machine has more; a record that claims so is not ours.
 constexpr std::size_t max_addresses = 4'096;
 
@@ -258,14 +268,15 @@ Buffer encode(const GuidPrefix& process, const std::map<Guid, Covered>& readers)
     ByteWriter out(bytes);
     for (const auto& [reader, covered] : readers) {
         const bool is_apart = reader.prefix != process;
+        const Covered::Unconfirmed sources = stored_sources(covered);
         out.u32(reader.entity.value);
         out.u8((covered.is_begun ? flag_begun : 0) | (is_apart ? flag_prefix : 0) |
                (covered.unordered_after ? flag_unordered : 0) |
-               (covered.unconfirmed.empty() ? 0 : flag_unconfirmed));
+               (sources.empty() ? 0 : flag_unconfirmed));
         if (is_apart) out.bytes(reader.prefix.octets);
         if (covered.unordered_after) out.u64(*covered.unordered_after);
-        if (!covered.unconfirmed.empty()) out.varint(covered.unconfirmed.size());
-        for (const auto& [source, after] : covered.unconfirmed) {
+        if (!sources.empty()) out.varint(sources.size());
+        for (const auto& [source, after] : sources) {
             out.bytes(source.prefix.octets);
             out.u32(source.entity.value);
             out.u64(after);
@@ -295,6 +306,8 @@ std::optional<ProcessCovered> decode_covered(ByteView key, ByteView bytes) {
             const Guid source{{in.octets<12>()}, EntityId{in.u32()}};
             covered.unconfirmed[source] = in.u64();
         }
+        if (const auto bound = covered.unconfirmed.extract(unordered_through_key))
+            covered.unordered_through = bound.mapped();
         covered.until = in.u64();
         if (flags > (flag_begun | flag_prefix | flag_unordered | flag_unconfirmed) ||
             !read_arrivals(in, Covered::most_missing, covered.until, covered.missing))

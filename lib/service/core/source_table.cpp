@@ -136,6 +136,10 @@ SourceWriter& SourceTable::add_writer(ServedGroup& group,
     return added;
 }
 
+void SourceTable::on_stayed(const Guid& source) {
+    if (contains(source)) lives_.at(source).absent_endpoint = {};
+}
+
 void SourceTable::remove_writer(ServedGroup& group, const Guid& writer, MonoTime now) {
     release_writer(group, writer);
     if (group.writers.empty()) group.unpublished_since = now;
@@ -196,7 +200,7 @@ bool SourceTable::on_end(ServedGroup& group,
     if (!contains(source) || (!of(source).is_live() && end != Publisher::End::exit)) return false;
     changes_.topics.insert(group.meta.key.topic);
     PublisherLife& life = lives_.at(source);
-    life.ended = last_heard;
+    last_heard = life.ended = std::max(life.ended, last_heard);
     life.end_order = ++last_order_;
     group.restarts.note_run(ending_of(source).name, life.appeared, last_heard);
     const bool may_have_exited = end == Publisher::End::crash && last_heard < deaf_until_ &&
@@ -206,6 +210,10 @@ bool SourceTable::on_end(ServedGroup& group,
         publisher.ended_at = last_heard;
     });
     return true;
+}
+
+void SourceTable::on_run_ended(const Guid& source, MonoTime last_heard) {
+    if (contains(source)) lives_.at(source).ended = std::max(lives_.at(source).ended, last_heard);
 }
 
 void SourceTable::on_port_closed(const Guid& source) {
@@ -432,6 +440,17 @@ std::vector<Guid> SourceTable::sources_of(const GuidPrefix& participant) const {
 
 bool SourceTable::is_fastdds(const Guid& source) const {
     return discovery::is_fastdds(source.prefix) || of(source).vendor == vendor::eprosima;
+}
+
+bool SourceTable::has_synchronized_writer(const std::string& topic, const Location& host) const {
+    const auto is_synchronized = [&](const auto& entry) {
+        return discovery::have_same_host(entry.second.location, host) &&
+               of(entry.second.source).clock() == WriterClock::synchronized;
+    };
+    return !host.host.empty() &&
+           std::ranges::any_of(context_.groups.of_topic(topic), [&](const ServedGroup* group) {
+               return std::ranges::any_of(group->writers, is_synchronized);
+           });
 }
 
 bool SourceTable::has_samples_of(const GuidPrefix& participant) const {

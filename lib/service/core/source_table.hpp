@@ -63,6 +63,9 @@ class SourceTable {
                              const discovery::EndpointData& writer,
                              const Location& location,
                              MonoTime now);
+    // A writer of the source was there in the daemon's last run. If it has written nothing, it is
+    // not the recorded endpoint, but that one has not ended unseen.
+    void on_stayed(const Guid& source);
     // Discovery has lost the writer. Its source may live on as another endpoint.
     void remove_writer(ServedGroup& group, const Guid& writer, MonoTime now);
     // The group no longer records this writer, or any of its writers. They have not ended.
@@ -139,6 +142,9 @@ class SourceTable {
     bool on_imported(const Guid& source, Arrival through);
     // What the arrival of the source's samples shows of its clock.
     void on_clock(const Guid& source, WriterClock clock);
+    // One of several endpoints with this persistence GUID has ended. The lease of an earlier one
+    // may outlast it.
+    void on_run_ended(const Guid& source, MonoTime last_heard);
     // The source was deleted with autodispose; `last` is its last sequence number.
     void on_autodisposed(const Guid& source, SequenceNumber last);
     // The source has begun its sequence numbers anew; `last` is the last arrival before that.
@@ -164,6 +170,10 @@ class SourceTable {
     [[nodiscard]] std::vector<Guid> sources_of(const GuidPrefix& participant) const;
     // The GUID of a secured writer or of a put names no vendor.
     [[nodiscard]] bool is_fastdds(const Guid& source) const;
+    // Whether a live writer of the topic has shown that the clock of that remote host is
+    // synchronized.
+    [[nodiscard]] bool has_synchronized_writer(const std::string& topic,
+                                               const Location& host) const;
     [[nodiscard]] bool has_verified_clock(const Guid& source) const {
         return of(source).clock() == WriterClock::local ||
                of(source).clock() == WriterClock::synchronized;

@@ -12,12 +12,6 @@ bool share_host(const Location& one, const Location& other) {
     return one.is_local == other.is_local && discovery::have_same_host(one, other);
 }
 
-// See FirstSamples::yields_to(). `writer` is of the group, and `other` of any group of its topic.
-bool yields_to(const ServedGroup& group, const SourceWriter& writer, const SourceWriter& other) {
-    return writer.first_samples.yields_to(
-        other.first_samples, share_host(writer.location, other.location), group.opened);
-}
-
 // Adds the group's sources whose timestamps are from the writer's own verified clock.
 void add_same_clock(const SourceTable& sources,
                     const ServedGroup& group,
@@ -77,13 +71,31 @@ Duration SampleOrder::clock_error(const ServedGroup& group,
     const bool is_catching_up = source.location.is_local && is_starting;
     const bool is_by_source =
         group.meta.qos.destination_order == DestinationOrderKind::by_source_timestamp;
-    if (delay < Duration{} || !(is_catching_up || is_by_source ||
+    const bool has_verified_host =
+        !source.location.is_local && source.first_samples.is_catching_up() &&
+        sources_.has_synchronized_writer(group.meta.key.topic, source.location);
+    if (delay < Duration{} || !(is_catching_up || is_by_source || has_verified_host ||
                                 sources_.of(source.source).seen_clock == WriterClock::synchronized))
         return infinite_duration;
     return source.location.is_local ? Duration{} : clock_tolerance;
 }
 
-std::vector<SampleId> SampleOrder::rivals_of(const ServedGroup& group, const SourceWriter& source) {
+// A writer that has just been discovered again has had one clock for all its samples, also for
+// those from before the outage.
+bool SampleOrder::yields_to(const ServedGroup& group,
+                            const SourceWriter& writer,
+                            const SourceWriter& other) const {
+    const bool has_same_host = share_host(writer.location, other.location);
+    if (other.samples > 0)
+        return writer.first_samples.yields_to(other.first_samples, has_same_host, group.opened);
+    const Guid& endpoint = sources_.of(other.source).endpoint;
+    return has_same_host && sources_.contains(other.source) &&
+           (endpoint == Guid{} || endpoint == other.data.guid) &&
+           writer.first_samples.is_in_same_boot(std::max(other.appeared, group.opened));
+}
+
+std::vector<SampleId> SampleOrder::rivals_of(const ServedGroup& group,
+                                             const SourceWriter& source) const {
     std::vector<SampleId> rivals;
     for (const auto& [guid, other] : group.writers) {
         if (yields_to(group, source, other))
@@ -131,7 +143,9 @@ void SampleOrder::note_overtaken(const ServedGroup& group,
             until = std::max(until, std::min(rival->last_written, *verified_at));
         for (const auto& [guid, other] : rival->writers) {
             if (!verified_at && yields_to(group, source, other))
-                until = std::max(until, other.first_samples.last_written());
+                until = std::max(
+                    until,
+                    other.samples > 0 ? other.first_samples.last_written() : rival->last_written);
         }
     }
     if (until > to_wall_time(written))

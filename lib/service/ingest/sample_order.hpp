@@ -38,8 +38,12 @@ class SampleOrder {
                                        const SetMember& sample,
                                        MonoTime now);
     // The live writers that may outdate the last sample of the writer's backlog.
-    [[nodiscard]] static std::vector<SampleId> rivals_of(const ServedGroup& group,
-                                                         const SourceWriter& source);
+    [[nodiscard]] std::vector<SampleId> rivals_of(const ServedGroup& group,
+                                                  const SourceWriter& source) const;
+    // Whether `other`, of any group of the topic, is such a writer.
+    [[nodiscard]] bool yields_to(const ServedGroup& group,
+                                 const SourceWriter& writer,
+                                 const SourceWriter& other) const;
     // For a sample that is ordered by its arrival: reports if its timestamp disagrees.
     void check_order(const ServedGroup& group, SourceWriter& source, WallTime written, Now now);
     // For a sample of a backlog: keeps the evidence that values of other writers have overtaken it.

@@ -83,6 +83,9 @@ SourceWriter& WriterTable::add(ServedGroup& group, const discovery::EndpointData
     participant_.unmatch_writer(writer.guid);
     SourceWriter& added = sources_.add_writer(
         group, writer, sources_.location_of(writer, participant_.spdp()), now.mono);
+    if (const auto* owner = participant_.spdp().find(writer.guid.prefix);
+        owner != nullptr && owner->knew_earlier_run)
+        sources_.on_stayed(added.source);
     sets_.add_writer(writer);
     // The writer may already be sending to the reader of another group, or of an earlier run.
     if (group.state == ServedGroup::State::opening &&
@@ -557,8 +560,11 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
     sources.insert(ended.source);
     sources_.remove_writer(*group, writer, now.mono);
     parts_.recorder.submit();
-    if (!group->has_writer_of(ended.source))
+    if (group->has_writer_of(ended.source)) {
+        sources_.on_run_ended(ended.source, last_heard);
+    } else {
         parts_.publishers.on_end(*group, ended.source, end, last_heard);
+    }
     if (ended.disposes_after) sources_.on_autodisposed(ended.source, *ended.disposes_after);
     for (const Guid& one : sources)
         retire(*group, one, now, one == ended.source ? &ended : nullptr);

@@ -66,12 +66,26 @@ MonoTime link_until(const ReaderScope& scope) {
     return is_cut_off ? after(scope.now, Timing::periodic_repair) : reader.link_settles;
 }
 
+// Whether the lease of a silent writer may have ended at the reader, which then has disposed its
+// instances. Only its end here, or its answer, shows how to send its values.
+bool may_have_autodisposed(const ReaderScope& scope) {
+    return std::ranges::any_of(scope.reader.settling.pairs(), [&](const auto& entry) {
+        const auto& [writer, pair] = entry;
+        return pair.traits.autodisposes && pair.answer() == Pair::Answer::none &&
+               !pair.has_ended() &&
+               scope.reader.settling.autodisposing().contains(pair.traits.source) &&
+               after(scope.evidence(writer, pair).heard, Timing::periodic_repair) < scope.now;
+    });
+}
+
 // Until when writers that were live before a restart or an outage may be discovered again.
 MonoTime known_writers_until(const ReaderScope& scope) {
     const LateReader& reader = scope.reader;
     MonoTime until = scope.facts.returning_until(scope.group);
     // A sample that waits for its ownership ruling is not listed, and its doubt would be lost.
     if (reader.request.is_resend_only) until = std::max(until, scope.group.undecided_until);
+    if (reader.request.is_resend_only && may_have_autodisposed(scope))
+        until = std::max(until, after(scope.now, Timing::endpoint_discovery));
     // No repeat can correct what overwrites the value of a writer that keeps no history.
     const bool is_latched = scope.group.meta.key.durability == DurabilityKind::transient_local;
     const Duration search = is_latched ? Timing::endpoint_discovery : Timing::unreachable;

@@ -198,7 +198,11 @@ bool Delivery::record_doubts(const LateReader& reader, MonoTime now) {
     if (!is_present(reader)) return false;
     Covered& record = progress_.of(key_, reader.data.guid);
     const auto& autodisposing = reader.settling.autodisposing();
-    const bool has_changed = std::exchange(record.autodisposing, autodisposing) != autodisposing;
+    bool has_changed = std::exchange(record.autodisposing, autodisposing) != autodisposing;
+    if (reader.state == State::waiting && record.unordered_after) {
+        const Arrival through = reader.settling.unordered_through();
+        has_changed = std::exchange(record.unordered_through, through) != through || has_changed;
+    }
     const Reordering& order = reader.settling.doubts().order;
     return record.note_doubts(reader.settling.unconfirmed(scope(reader, now)),
                               std::min(order.summary, order.unknown_after),
@@ -348,6 +352,8 @@ void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
     if (!is_present(late)) return progress_.save(key_);  // for limits.lost_processes
     note_progress(late);
     progress_.of(key_, reader).unconfirmed.erase(reader);  // this run has seen the outage itself
+    progress_.of(key_, reader).cut_off_writers =
+        late.settling.cut_off_writers(scope(late, last_heard));
     // Writers had no time to repair the last samples. The record has the open windows.
     const Arrival last = progress_.arrival_at(last_heard);
     if (!group_.policy.is_cover())

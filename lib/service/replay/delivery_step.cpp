@@ -155,7 +155,8 @@ void Delivery::reopen(LateReader& reader, MonoTime now) {
     if (!reader.location.is_on_this_machine())
         actions_.emplace_back(action::Monitor{guid.prefix, now});
     reader.request.is_resend_only = !is_released;
-    if (checks_order) reader.settling.begin_order_check(now);
+    if (checks_order) reader.settling.begin_order_check(scope(reader, now));
+    if (record_doubts(reader, now)) progress_.save(key_);
 }
 
 // True: the reader is another daemon's for good. While that daemon may still fail, the reader
@@ -402,6 +403,7 @@ void Delivery::give_numbers() {
         if (!missing.empty() && reader->needs_repeats())
             progress_.of(key_, share.reader)
                 .note_doubts({}, reader->decision.unordered_after, false);
+        progress_.of(key_, share.reader).unordered_through = store::max_arrival;
         progress_.of(key_, share.reader).miss_only(std::move(missing));
         progress_.of(key_, share.reader).send(reader->decision.spans);
         enter(*reader, State::recording, "no other reader of the process is expected");

@@ -86,18 +86,6 @@ bool has_endpoint(const ServedGroup& group, const Guid& source, bool has_lease) 
     return group.has_writer_of(source) || (group.policy.is_cover() && has_lease);
 }
 
-// Whether a live writer of the topic has shown that the clock of that remote host is synchronized.
-bool has_synchronized_writer(const std::vector<ServedGroup*>& groups,
-                             const SourceTable& sources,
-                             const Location& host) {
-    return !host.host.empty() && std::ranges::any_of(groups, [&](const ServedGroup* group) {
-        return std::ranges::any_of(group->writers, [&](const auto& entry) {
-            return discovery::have_same_host(entry.second.location, host) &&
-                   sources.of(entry.second.source).clock() == WriterClock::synchronized;
-        });
-    });
-}
-
 // Whether the publisher may have run while the reader existed.
 bool was_live_with(const PublisherLife& life, const LateReader& reader) {
     return life.publisher.origin == Publisher::Origin::discovered &&
@@ -449,8 +437,7 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
     const Publisher& publisher = life.publisher;
     WriterState result = recorded_state(group, publisher, reader);
     if (result.clock == WriterClock::not_ahead && publisher.is_live() &&
-        has_synchronized_writer(
-            context_.groups.of_topic(group.meta.key.topic), from_.publishers, publisher.location))
+        from_.publishers.has_synchronized_writer(group.meta.key.topic, publisher.location))
         result.clock = WriterClock::synchronized;
 
     // Is the writer live?

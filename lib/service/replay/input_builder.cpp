@@ -55,8 +55,14 @@ void add_unheard(const ReaderScope& scope, RoundInput& input) {
         input.reader.left_at = reader.request.left_at;
         input.gaps.is_behind_link = true;
     }
-    if (until)
-        input.gaps.unheard_after = std::max(scope.progress.arrival_at(*until), input.backlog.last);
+    if (!until) return;
+    input.gaps.unheard_after = std::max(scope.progress.arrival_at(*until), input.backlog.last);
+    // A silent writer may have replaced its own part.
+    for (const auto& [writer, pair] : reader.settling.pairs()) {
+        if (input.rule.is_per_writer && pair.answer() == Pair::Answer::none &&
+            reader.settling.unheard().is_unanswered(writer))
+            input.writers[pair.traits.source].ended_unseen = until;
+    }
 }
 
 // The writers of the group's stored samples.

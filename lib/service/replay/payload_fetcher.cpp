@@ -91,6 +91,17 @@ bool may_overwrite(const store::ReadSample& sample,
     });
 }
 
+// A repeat may have waited for another group, and is needless after a newer live value. A GAP would
+// take it from the reader's siblings too.
+bool is_outdated_repeat(const store::ListedSample& sample,
+                        const LateReader& reader,
+                        const Delivery& delivery) {
+    const Round& round = reader.round;
+    return reader.decision.repeats.contains(sample.arrival) && round.is_replaced(sample) &&
+           !round.input().reader.misses(sample) && !round.is_doubted(sample) &&
+           (!reader.shares_position() || delivery.readers().size() == 1);
+}
+
 // An EXCLUSIVE reader of Fast DDS fails an assertion if a new owner's sample has the timestamp of
 // an unread one. So the daemon's copy differs from the writer's, and from that of the daemon that
 // was heard last; see vary_timestamp(). At depth 1, the unread sample is evicted first.
@@ -251,7 +262,8 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
         rtps::ReplaySample& replay =
             samples.emplace_back(to_replay(sample, read.bytes, group, reader.data.vendor, form));
         replay.source_timestamp = vary_timestamp(replay.source_timestamp, variant);
-        if (may_overwrite(sample, reader, missed)) {
+        if (may_overwrite(sample, reader, missed) ||
+            is_outdated_repeat(listed_of(sample, replay.instance), reader, *delivery)) {
             skipped.add(ArrivalRange{sample.arrival, sample.arrival});
             replay.available = false;
         }
@@ -278,10 +290,6 @@ bool PayloadFetcher::screen(const Target& to, const Stored& sample, Outgoing& re
     const bool is_outdated = round.is_outdated(listed, comes_last(listed, round));
     const bool drops = may_drop(delivery, reader);
     if (is_outdated && drops) return false;
-    // A repeat may have waited for another group, and is needless after a newer live value.
-    if (reader.decision.repeats.contains(sample.arrival) && round.is_replaced(listed) &&
-        (!reader.shares_position() || delivery.readers().size() == 1))
-        return false;
     if (goes_by_frames(group) && !screen_frames(to, sample, replay)) return false;
     replay.instance = drops ? reader.rule.series_of(listed.instance, source) : 0;
     if (listed.instance == 0 || listed.lifecycle == Lifecycle::unregister) return true;

@@ -91,6 +91,21 @@ void ReaderProgress::add_missing_for_all(EntityId writer, std::span<const Arriva
     }
 }
 
+void ReaderProgress::note_unreached(EntityId writer,
+                                    Arrival reached,
+                                    const std::function<bool(const DeliveryKey&)>& is_absent) {
+    for (auto& [key, process] : of_writer(processes_, writer)) {
+        if (!is_absent(key)) continue;
+        bool has_changed = false;
+        for (auto& [reader, covered] : process.readers) {
+            if (covered.is_there())
+                has_changed = covered.note_doubts({{Guid{}, reached}}, store::max_arrival, false) ||
+                              has_changed;
+        }
+        if (has_changed) save(key);
+    }
+}
+
 void ReaderProgress::forget_reader(const DeliveryKey& key, const Guid& reader) {
     const auto process = processes_.find(key);
     if (process != processes_.end() && process->second.readers.erase(reader) != 0) save(key);

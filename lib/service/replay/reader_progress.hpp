@@ -9,6 +9,7 @@
 #include <boost/range/iterator_range_core.hpp>
 
 #include <compare>
+#include <functional>
 #include <map>
 #include <optional>
 #include <span>
@@ -55,6 +56,11 @@ class ReaderProgress {
     [[nodiscard]] Covered& of(const DeliveryKey& key, const Guid& reader) {
         return processes_[key].readers[reader];
     }
+    // The processes that pass the test were present in the last run, and are still not found. The
+    // next run must not take them for having the arrivals after `reached`.
+    void note_unreached(EntityId writer,
+                        Arrival reached,
+                        const std::function<bool(const DeliveryKey&)>& is_absent);
     // No reader of the replay writer has these samples, whenever it was present.
     void add_missing_for_all(EntityId writer, std::span<const ArrivalRange> ranges);
     void forget_reader(const DeliveryKey& key, const Guid& reader);

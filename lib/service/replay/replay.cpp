@@ -262,9 +262,18 @@ void Replay::probe_readers(const ServedGroup& group, Now now) {
     }
 }
 
+void Replay::note_unreached(const ServedGroup& group, MonoTime now) {
+    if (group.policy.is_cover() || now <= after(group.opened, Timing::unreachable)) return;
+    progress_.note_unreached(
+        group.replay.guid.entity,
+        progress_.arrival_at(group.opened),
+        [this](const DeliveryKey& key) { return deliveries_.find(key) == nullptr; });
+}
+
 void Replay::tick_probes(Now now) {
     for (const GroupHandle handle : next_probe_.take(now.mono)) {
         const ServedGroup* const group = context_.groups.find(handle);
+        if (group != nullptr) note_unreached(*group, now.mono);
         if (group != nullptr && std::exchange(written_.at(handle), false)) {
             probe_readers(*group, now);
             review_answers(deliveries_, *group);

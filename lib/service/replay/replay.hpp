@@ -87,6 +87,8 @@ class Replay {
     void settle(Delivery& delivery, Now now);
     void carry_out(Delivery& delivery, DeliveryAction& action, Now now);
     void probe_readers(const ServedGroup& group, Now now);
+    // The group has new samples, which the readers that are not found since the start may lack.
+    void note_unreached(const ServedGroup& group, MonoTime now);
     void tick_probes(Now now);
     void tick_host_polls(MonoTime now);
     void offer_copies();

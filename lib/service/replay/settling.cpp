@@ -42,20 +42,32 @@ void Settling::start(const ReaderScope& scope, const GuidPrefix& process) {
     const LateReader& reader = scope.reader;
     end_round();  // of another group, from which this object may be a copy
     reached_ = scope.progress.arrival_at(scope.now);
-    Reordering& order = doubts_.order;
     for (const ServedGroup* group : scope.competing_groups()) {
         const Covered* const record =
             scope.progress.find({group->replay.guid.entity, process}, reader.data.guid);
         const Covered known = record != nullptr && reader.was_served_before() ? *record : Covered{};
         has_record_ = has_record_ || record != nullptr;
         autodisposing_.insert(known.autodisposing.begin(), known.autodisposing.end());
-        order.unknown_after =
-            std::min(order.unknown_after, known.unordered_after.value_or(store::max_arrival));
+        restore_order(scope, known);
         for (const Guid& source : group->authors)
             restore(scope, *group, source, known);
         for (const auto& [guid, writer] : group->writers)
             on_matched(scope, writer);
     }
+}
+
+void Settling::restore_order(const ReaderScope& scope, const Covered& known) {
+    Reordering& order = doubts_.order;
+    if (known.unordered_after) {
+        const bool is_first = order.unknown_after == store::max_arrival;
+        order.unknown_through =
+            std::max(is_first ? 0 : order.unknown_through, known.unordered_through);
+        order.unknown_after = std::min(order.unknown_after, *known.unordered_after);
+    }
+    was_served_earlier_ = was_served_earlier_ || (known.is_there() && !known.acknowledged.empty());
+    for (const Guid& writer : known.cut_off_writers)
+        unheard_.suspect(writer);
+    if (!known.cut_off_writers.empty()) unheard_.on_outage(scope.reader.appeared);
 }
 
 void Settling::restore(const ReaderScope& scope,
@@ -101,6 +113,21 @@ Covered::Unconfirmed Settling::unconfirmed(const ReaderScope& scope) const {
     return sources;
 }
 
+Arrival Settling::unordered_through() const {
+    const Reordering& checked = round_doubts_.order;
+    const bool is_bounded = checked.follows_replay() && checked.overtaken.empty() &&
+                            !doubts_.order.follows_replay() && doubts_.order.overtaken.empty();
+    return is_bounded ? checked.unknown_through : store::max_arrival;
+}
+
+std::vector<Guid> Settling::cut_off_writers(const ReaderScope& scope) const {
+    std::vector<Guid> writers = unheard_.vanished();
+    for (const auto& [writer, pair] : pairs_) {
+        if (!pair.has_ended() && is_beside_remote_reader(scope, pair)) writers.push_back(writer);
+    }
+    return writers;
+}
+
 Pair* Settling::pair_with(const ReaderScope& scope, const SourceWriter& writer) {
     const auto traits = scope.facts.traits(writer, scope.reader);
     if (traits) pairs_[writer.data.guid].traits = *traits;
@@ -131,8 +158,13 @@ void Settling::on_matched(const ReaderScope& scope, const SourceWriter& writer) 
         unheard_.suspect(guid);
         unheard_.on_outage(scope.reader.appeared);
     }
+    // The last run may have served the reader in place of a remote writer that it took for ended.
+    const bool is_back = was_served_earlier_ && served_ == MonoTime::min() &&
+                         !writer.location.is_local && writer.appeared != MonoTime::min() &&
+                         scope.group.authors.contains(writer.source);
+    if (is_back) served_ = scope.group.opened;
     // The reader may have discovered the writer before the daemon did; see check_backlogs().
-    if (served_ != MonoTime::min() && writer.samples == 0) {
+    if (is_back || (served_ != MonoTime::min() && writer.samples == 0)) {
         unchecked_.insert(guid);
         ask(scope, writer);
     }
@@ -283,6 +315,7 @@ void Settling::on_sent(const LateReader& sender,
     if (sender.may_get_dispose && round.is_write_dispose(value)) disposed_.insert(value.id.writer);
     if (round.value_of(value).is_dispose) disposers_.insert(value.id.writer);
     if (order.sent.empty()) order.samples_taken = input.samples_taken;
+    order.unknown_through = store::max_arrival;
     // A history is sent although the reader may have newer values already.
     if (is_outdated || (!input.rule.drops_older() && input.reader.has_other_input))
         order.samples_taken.reset();
@@ -317,11 +350,13 @@ void Settling::ask(const ReaderScope& scope, const SourceWriter& writer) {
     probes_.emplace_back(action::ProbeWriter{writer.data.guid});
 }
 
-void Settling::begin_order_check(MonoTime now) {
+void Settling::begin_order_check(const ReaderScope& scope) {
+    const MonoTime now = scope.now;
     invariant(round_doubts_.empty(), "the last round has resolved its doubts");
     Reordering& order = round_doubts_.order = std::exchange(doubts_.order, {});
     if (now > after(served_, Timing::rediscovery)) replayed_.clear();
     if (order.follows_replay()) served_ = now;
+    order.unknown_through = std::min(order.unknown_through, scope.progress.arrival_at(now));
     if (!order.overtaken.empty()) order.replayed = replayed_;
     for (const auto& [series, value] : order.sent) {
         if (replayed_.size() < Reordering::most_sent) replayed_.insert(series);

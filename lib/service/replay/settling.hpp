@@ -17,6 +17,10 @@ class Settling {
     // Takes the doubts from the reader's records, and opens its windows.
     void start(const ReaderScope& scope, const GuidPrefix& process);
     [[nodiscard]] Covered::Unconfirmed unconfirmed(const ReaderScope& scope) const;
+    // See Covered::unordered_through.
+    [[nodiscard]] Arrival unordered_through() const;
+    // See Covered::cut_off_writers.
+    [[nodiscard]] std::vector<Guid> cut_off_writers(const ReaderScope& scope) const;
 
     // --- events
     // The reader or the writer has appeared or returned.
@@ -59,7 +63,7 @@ class Settling {
     // --- rounds
     void ask(const ReaderScope& scope, const SourceWriter& writer);
     // The reader has acknowledged all samples. So the round takes over the possible reorderings.
-    void begin_order_check(MonoTime now);
+    void begin_order_check(const ReaderScope& scope);
     // When the round has waited long enough for the answers, and with `catches_up` for the samples
     // that they name.
     [[nodiscard]] MonoTime answers_until(const ReaderScope& scope, bool catches_up) const;
@@ -108,6 +112,7 @@ class Settling {
   private:
     // Null: the writer does not match the reader.
     [[nodiscard]] Pair* pair_with(const ReaderScope& scope, const SourceWriter& writer);
+    void restore_order(const ReaderScope& scope, const Covered& known);
     void restore(const ReaderScope& scope,
                  const ServedGroup& group,
                  const Guid& source,
@@ -140,6 +145,7 @@ class Settling {
     MonoTime last_exit_{MonoTime::min()};  // of a writer that matched the reader
     MonoTime silent_since_{MonoTime::max()};
     bool has_record_{false};
+    bool was_served_earlier_{false};  // the reader has values from an earlier run of the daemon
     // The reader was reachable for the arrivals up to this one. It lags, to spare the disk.
     Arrival reached_{0};
     MonoTime reached_at_{MonoTime::min()};

@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <map>
 #include <utility>
+#include <vector>
 
 namespace durability::service {
 
@@ -34,6 +35,17 @@ class UnheardWriters {
     void on_unheard_end(MonoTime last_heard) { last_end_ = std::max(last_end_, last_heard); }
     [[nodiscard]] MonoTime last_unheard_end() const { return last_end_; }
 
+    // The suspects that have ended without a goodbye.
+    [[nodiscard]] std::vector<Guid> vanished() const {
+        std::vector<Guid> writers;
+        for (const auto& [writer, exited] : suspects_) {
+            if (exited == MonoTime::max()) writers.push_back(writer);
+        }
+        return writers;
+    }
+    [[nodiscard]] bool is_unanswered(const Guid& writer) const {
+        return unanswered_.contains(writer);
+    }
     // The end of the last outage after which a writer has not answered. min(): all have.
     [[nodiscard]] MonoTime link_returned() const {
         MonoTime last = MonoTime::min();

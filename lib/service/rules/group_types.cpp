@@ -24,6 +24,14 @@ MonoTime second_request(const ServedGroup& group) {
     return group.types.wait_until - (group.meta.key.keyed ? patience_with_name : Duration{});
 }
 
+// Values cannot be ordered without their keys, so a keyed topic waits only for one retry before
+// any other process may answer.
+bool is_open_to_all(const ServedGroup& group, MonoTime now) {
+    return group.types.overdue ||
+           (group.meta.key.keyed &&
+            after(now, patience_with_keys - Timing::endpoint_discovery) > group.types.wait_until);
+}
+
 std::optional<types::TypeInformation> information_of(const ServedGroup& group) {
     return types::decode_type_information(group.meta.qos.type_information);
 }
@@ -132,12 +140,7 @@ void GroupTypes::ask(ServedGroup& group, const GuidPrefix& peer, Now now) {
 
 // Somebody new may answer where others have been silent for long.
 void GroupTypes::ask_too(ServedGroup& group, const discovery::EndpointData& endpoint, Now now) {
-    // Ownership cannot be judged without keys, so an EXCLUSIVE topic waits only for one retry.
-    const GroupKey& key = group.meta.key;
-    const bool is_urgent =
-        key.keyed && key.ownership == OwnershipKind::exclusive &&
-        after(now.mono, patience_with_keys - Timing::endpoint_discovery) > group.types.wait_until;
-    if ((group.types.overdue || is_urgent) && has_type(endpoint, *group.types.wanted.minimal))
+    if (is_open_to_all(group, now.mono) && has_type(endpoint, *group.types.wanted.minimal))
         ask(group, endpoint.guid.prefix, now);
 }
 
@@ -147,7 +150,7 @@ void GroupTypes::on_received(const discovery::TypesReceived& received, Now now) 
         types.insert(id);
     for (ServedGroup* group : waiting_for(types)) {
         // After a while anybody's answer will do, also a late one.
-        if (group->types.asked == received.peer || group->types.overdue ||
+        if (group->types.asked == received.peer || is_open_to_all(*group, now.mono) ||
             now.mono >= second_request(*group))
             take(*group, received, now);
     }

@@ -45,11 +45,6 @@ bool outdates_late_sample(const Group& group,
                           const SampleIndex::Entry& stored,
                           const Arbiter::Candidate& sample) {
     const Timestamp written = sample.entry->source_timestamp;
-    // Once the stored value expires, the history would end with a still older value.
-    if (group.writers[sample.writer].policies.contract(group.meta).depth > 1 &&
-        other.policies.end_of_lifespan(group.meta, stored.arrival, stored.source_timestamp) !=
-            WallTime::max())
-        return false;
     // A weaker writer's later value would have lost to the sample's claim. A copy has no strength,
     // and has won at the other daemon.
     if (is_exclusive(group) && other.policies.qos() &&
@@ -126,10 +121,36 @@ bool Arbiter::outdates(const SampleIndex::Entry& stored, const Candidate& sample
                               disposes(stored.flags) || disposes(sample.entry->flags);
         if (!competes || &other == &writer) return false;
     }
-    if (!sample.from_daemon && !is_by_source(group_))
-        return outdates_late_sample(group_, other, stored, sample);
+    if (!sample.from_daemon && !is_by_source(group_)) {
+        // Once the stored value expires, the history would end with a still older value.
+        const bool may_expire =
+            writer.policies.contract(group_.meta).depth > 1 &&
+            other.policies.end_of_lifespan(group_.meta, stored.arrival, stored.source_timestamp) !=
+                WallTime::max();
+        return !may_expire && outdates_late_sample(group_, other, stored, sample);
+    }
     if (stored.source_timestamp != written) return stored.source_timestamp > written;
     return is_by_source(group_) && other.guid < writer.guid;
+}
+
+// Whether a late value would take the place of another writer's newer one that has not expired.
+bool Arbiter::evicts_newer(const Candidate& sample) const {
+    const SourceWriter& writer = group_.writers[sample.writer];
+    const SampleIndex& index = group_.histories[writer.history]->index;
+    const SampleIndex::Instance* const instance = retained_instance(index, sample.key);
+    if (instance == nullptr || !holds_value(sample.entry->flags) ||
+        !sample.entry->source_timestamp.valid() ||
+        instance->values < writer.policies.contract(group_.meta).depth)
+        return false;
+    auto at = instance->oldest;
+    while (!holds_value(index.at(at).flags))
+        at = index.at(at).next;
+    const SampleIndex::Entry& oldest = index.at(at);
+    const SourceWriter& other = group_.writers[logs_[oldest.log]->writer];
+    return &other != &writer && oldest.source_timestamp.valid() &&
+           !other.policies.is_expired(
+               group_.meta, oldest.arrival, oldest.source_timestamp, sample.received) &&
+           outdates_late_sample(group_, other, oldest, sample);
 }
 
 // The newest value of the instance in some history, or a dispose after it, was written later.
@@ -139,6 +160,7 @@ bool Arbiter::is_outdated(const Candidate& sample) const {
     if (!sample.from_daemon && !is_by_source(group_) && !may_be_late) return false;
     // A moved sample keeps its place in a log, before the samples that were received later.
     if (sample.moved != WallTime{} && !keeps_last(sample)) return false;
+    if (may_be_late && !is_by_source(group_) && evicts_newer(sample)) return true;
     for (const auto& history : group_.histories) {
         const SampleIndex& index = history->index;
         const SampleIndex::Instance* const instance = retained_instance(index, sample.key);

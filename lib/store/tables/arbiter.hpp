@@ -33,7 +33,8 @@ class Arbiter {
                                         const SourceWriter& writer,
                                         const AppendBatch::Entry& entry) {
         return is_exclusive(group) || is_by_source(group) || entry.must_be_newest ||
-               writer.known.has_open_holes() || !entry.rivals.empty() ||
+               writer.known.has_open_holes() || entry.meta.id.number < writer.known.greatest() ||
+               !entry.rivals.empty() ||
                (group.by_guid.size() > 1 && entry.clock_error != infinite_duration &&
                 writer.policies.contract(group.meta).history == ContractHistory::keep_last);
     }
@@ -63,6 +64,7 @@ class Arbiter {
     }
     [[nodiscard]] Ownership::StrengthOf strengths(const Candidate& sample) const;
     [[nodiscard]] bool is_overtaken(const Candidate& sample) const;
+    [[nodiscard]] bool evicts_newer(const Candidate& sample) const;
     [[nodiscard]] bool is_outdated(const Candidate& sample) const;
     [[nodiscard]] bool outdates(const SampleIndex::Entry& stored, const Candidate& sample) const;
     [[nodiscard]] bool keeps_last(const Candidate& sample) const;

@@ -102,8 +102,11 @@ struct SourceWriter {
         state_since = received;
     }
     // Makes the sample's number known.
+    // The last sample that was stored or has lost, also if it is no longer retained.
+    SampleIndex::Entry last_seen{};
     void note_number(const SampleIndex::Entry& sample) {
         known.insert(sample.number);
+        last_seen = sample;
         if (is_unregister(sample.flags)) last_unregister = std::max(last_unregister, sample.number);
     }
 };

@@ -56,6 +56,7 @@ struct Reordering {
     bool has_false_disposes{false};  // one of `overtaken` was taken for ended, and is back
     bool may_be_rejected{false};     // any value from the daemon; see FormerOwners
     Arrival unknown_after{store::max_arrival};
+    Arrival unknown_through{store::max_arrival};  // see Covered::unordered_through
     // The `unknown_after` that stands for `sent` and `overtaken` after a restart of the daemon.
     Arrival summary{store::max_arrival};
     Arrival first_sent{store::max_arrival};

@@ -28,8 +28,9 @@ class RepeatCheck {
         if (daemon_may_have_sent_older()) {
             // After a recent value of the daemon's, the reader has no unstored one left to lose.
             // Behind a failed link, the daemon's value is more likely the earlier of the two.
+            const bool is_unlikely = round_.input().gaps.is_behind_link || is_after_replay();
             return order_.replayed.contains(series_) ||
-                   !(risks_missed || (risks_unheard && round_.input().gaps.is_behind_link));
+                   !(risks_missed || (risks_unheard && is_unlikely));
         }
         if (risks_missed || risks_unheard || has_disputed_order()) return false;
         if (may_be_rejected()) return true;
@@ -89,6 +90,14 @@ class RepeatCheck {
         return rule_.kind != OrderingRule::Kind::log || value_.is_dispose ||
                order_.has_false_disposes ||
                instance_has([](const OrderedValue& one) { return one.is_dispose; });
+    }
+
+    // The daemon has sent the sample itself, or it arrived when the reader had acknowledged all of
+    // the daemon's.
+    [[nodiscard]] bool is_after_replay() const {
+        return (sample_.arrival > order_.unknown_through ||
+                round_.input().reader.acknowledged.contains(sample_.arrival)) &&
+               !order_.overtaken.contains(sample_.id.writer);
     }
 
     // Where timestamps and arrivals disagree, the order among writers is left to the reader.
