@@ -313,7 +313,7 @@ class ReaderJudge {
     }
 
     // The daemon went down between a history and its repeat, and a sample of that downtime is lost.
-    // Its key is unknown, so the repeat could do the same harm as its absence.
+    // The reader may have it, so the repeat could do the same harm as its absence.
     [[nodiscard]] bool is_repeat_interrupted(const Sample& older, std::size_t newer) const {
         const auto loses_sample = [&](const Period& down) {
             if (std::chrono::abs(down.from - older.at) > 2 * delivery_time) return false;
@@ -324,8 +324,7 @@ class ReaderJudge {
             }
             return false;
         };
-        return topic_.keys > 0 && takes_history() &&
-               std::ranges::any_of(model_.outcome.daemon_down, loses_sample);
+        return takes_history() && std::ranges::any_of(model_.outcome.daemon_down, loses_sample);
     }
 
     // Likewise the reader's link failed, and a writer beside the reader may have written unheard.
@@ -554,9 +553,7 @@ class ReaderJudge {
     // Whether the writer had lost the reader in an outage of the link that the daemon cannot have
     // seen, because it was down.
     [[nodiscard]] bool is_lost_in_unseen_outage(std::size_t operation) const {
-        if (reader_.is_remote == model_.writer_of(operation).is_remote ||
-            model_.outcome.operations[operation].is_held)
-            return false;
+        if (reader_.is_remote == model_.writer_of(operation).is_remote) return false;
         const Time written = model_.written(operation);
         return std::ranges::any_of(model_.outcome.link_down, [&](const Period& down) {
             const auto hides = [&](const Period& off) {

@@ -64,16 +64,20 @@ store::WriterResumed with_earlier_runs(store::WriterResumed stored,
     return stored;
 }
 
-// The sources with a persistence GUID that have restarted without their database, and not written.
-std::vector<Guid> empty_writers(const participant::Participant& ingest, const ServedGroup& group) {
-    std::vector<Guid> sources;
+// See store::WriterGone::earlier_runs. A restart that holds nothing has not shown its numbers yet.
+std::map<Guid, Arrival> earlier_runs(const participant::Participant& ingest,
+                                     const SourceTable& sources,
+                                     const ServedGroup& group) {
+    std::map<Guid, Arrival> runs;
     for (const auto& [guid, writer] : group.writers) {
+        if (writer.source == guid) continue;
         const auto status = ingest.writer_status(guid);
-        if (writer.source != guid && status && status->heartbeat_seen &&
-            status->announced_last.value == 0)
-            sources.push_back(writer.source);
+        const bool is_empty = status && status->heartbeat_seen && status->announced_last.value == 0;
+        Arrival& last = runs[writer.source];
+        last = std::max(last,
+                        is_empty ? store::max_arrival : sources.of(writer.source).restarted_after);
     }
-    return sources;
+    return runs;
 }
 
 }  // namespace
@@ -705,7 +709,7 @@ void WriterTable::retire(const ServedGroup& group,
     store::WriterGone gone{group.handle, source, now.wall, {}, std::move(ending.name), ending.how};
     if (ended != nullptr) {
         gone.disposes_after = ended->disposes_after;
-        if (gone.disposes_after) gone.empty_writers = empty_writers(participant_, group);
+        if (gone.disposes_after) gone.earlier_runs = earlier_runs(participant_, sources_, group);
         gone.is_final = ended->writer == source && (ended->has_exited || ending.has_closed_port);
     }
     context_.commands.emplace_back(std::move(gone));

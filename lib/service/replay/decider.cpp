@@ -65,8 +65,10 @@ std::vector<Guid> evictable_sources(const ReaderScope& scope) {
     const OrderingRule& rule = scope.reader.rule;
     if (rule.kind == OrderingRule::Kind::log || rule.is_per_writer) return sources;
     for (const auto& [writer, pair] : scope.reader.settling.pairs()) {
-        if (pair.traits.serves_history && !pair.held().empty() && !pair.has_ended() &&
-            !scope.group.writers.contains(writer))
+        // The reader has the values from the writer's history, or from the time since their match.
+        const bool has_values = (pair.traits.serves_history && !pair.held().empty()) ||
+                                (scope.reader.has_decided && pair.held().last.value > 0);
+        if (has_values && !pair.has_ended() && !scope.group.writers.contains(writer))
             sources.push_back(pair.traits.source);
     }
     return sources;

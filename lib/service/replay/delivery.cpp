@@ -163,8 +163,21 @@ void Delivery::recognize(LateReader& reader, MonoTime now) {
             reader.settling.on_absence(scope(reader, now), std::min(reached, opened));
         }
     }
+    if (known == nullptr) recognize_by_other_groups(reader);
     reader.settling.start(scope(reader, now), key_.process);
     await_predecessor(reader, now);
+}
+
+// The group was opened while the reader was cut off.
+void Delivery::recognize_by_other_groups(LateReader& reader) const {
+    if (reader.location.is_on_this_machine()) return;
+    for (const ServedGroup* group : facts_.competing_groups(group_, reader)) {
+        const Covered* const known =
+            progress_.find({group->replay.guid.entity, key_.process}, reader.data.guid);
+        if (known == nullptr || known->is_there() || known->until == 0) continue;
+        reader.was_cut_off = true;
+        reader.request.left_at = std::min(reader.request.left_at, known->in_doubt_after());
+    }
 }
 
 // A repeat costs a reader with a filter nothing. Others get one only from a daemon that is new to

@@ -117,6 +117,7 @@ class Delivery {
     }
     // Applies the records of a reader that was served before, and opens its windows.
     void recognize(LateReader& reader, MonoTime now);
+    void recognize_by_other_groups(LateReader& reader) const;
     // For a reader that a dead daemon may have served before this one started; see FormerOwners.
     void await_predecessor(LateReader& reader, MonoTime now) const;
     // Keeps in the reader's record what the next run has to resolve. True: the record has changed.

@@ -83,18 +83,18 @@ MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
                            std::ranges::none_of(reader.round.input().shares, is_relayed) &&
                            (is_requested || !doubts.lacks.empty() || !doubts.order.sent.empty());
     std::erase_if(decision.promised, [&](const auto& entry) {
+        const auto& [source, arrivals] = entry;
+        const Pair* const sender = reader.settling.sender_of(source);
         // A writer that has restarted its numbers holds other samples under them.
-        const bool has_restarted =
-            facts_.writer_state(group_, entry.first, reader).restarted_after >
-            reader.round.input().writer(entry.first).restarted_after;
-        const Pair* const sender = has_restarted ? nullptr : reader.settling.sender_of(entry.first);
+        const bool has_restarted = facts_.writer_state(group_, source, reader).restarted_after >
+                                   reader.round.input().writer(source).restarted_after;
         if (sender == nullptr) {
-            reader.orphaned.add(entry.second);
-            reader.round.on_writer_silent(entry.first);
-            if (reader.state == State::monitoring)
-                reader.settling.on_promise_broken(entry.first, entry.second.first() - 1);
+            reader.orphaned.add(arrivals);
+            reader.round.on_writer_silent(source);
         }
-        return sender == nullptr || sender->has_served() || gives_way;
+        if (has_restarted || (sender == nullptr && reader.state == State::monitoring))
+            reader.settling.on_promise_broken(source, arrivals.first() - 1);
+        return sender == nullptr || has_restarted || sender->has_served() || gives_way;
     });
     const bool decides_again = reader.state == State::monitoring && !reader.orphaned.empty();
     if (!decision.promised.empty() && !decides_again) return MonoTime::max();

@@ -324,19 +324,28 @@ bool PayloadFetcher::screen_frames(const Target& to, const Stored& sample, Outgo
     return outdated.size() < frames.size();
 }
 
+// In a history, only a repeat can be outdated, and only by a value that the reader can read.
+bool PayloadFetcher::is_outdated_by(const LiveSample& live,
+                                    const Delivery& delivery,
+                                    const LateReader& reader) const {
+    const bool drops_older = reader.rule.drops_older();
+    if (reader.state == LateReader::State::done || reader.round.input().is_requested ||
+        (!drops_older && reader.decision.repeats.empty()))
+        return false;
+    if (live.group != &delivery.group() &&
+        deliveries_.find(live.group->replay.guid.entity, reader.data.guid) == nullptr)
+        return false;
+    const WriterState writer = facts_.writer_state(*live.group, live.id.writer, reader);
+    return !writer.is_foreign && (drops_older || !writer.has_other_type);
+}
+
 void PayloadFetcher::on_live(const LiveSample& live, MonoTime now) {
     const OrderedValue value = value_of(live);
     for (Delivery* delivery : deliveries_.active_of(live.group->meta.key.topic)) {
         const ServedGroup& group = delivery->group();
         for (const auto& [guid, reader] : delivery->readers()) {
             const OrderingRule& rule = reader.rule;
-            const bool is_concerned =
-                reader.state != LateReader::State::done &&
-                (rule.drops_older() || !reader.decision.repeats.empty()) &&
-                !reader.round.input().is_requested &&
-                (live.group == &group || deliveries_.find(live.group->replay.guid.entity, guid)) &&
-                !facts_.writer_state(*live.group, live.id.writer, reader).is_foreign;
-            if (!is_concerned) continue;
+            if (!is_outdated_by(live, *delivery, reader)) continue;
             if (reader.state == LateReader::State::waiting) deliveries_.wake(*delivery);
             if (goes_by_frames(group)) recall_frames(*delivery, guid, live, now);
             if (live.instance == 0 || rule.is_for_daemon) continue;

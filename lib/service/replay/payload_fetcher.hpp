@@ -65,6 +65,10 @@ class PayloadFetcher {
     [[nodiscard]] bool screen_frames(const Target& to,
                                      const Stored& sample,
                                      Outgoing& replay) const;
+    // Whether the live sample can outdate one that the reader is still to be sent.
+    [[nodiscard]] bool is_outdated_by(const LiveSample& live,
+                                      const Delivery& delivery,
+                                      const LateReader& reader) const;
     void recall_frames(Delivery& delivery,
                        const Guid& reader,
                        const LiveSample& live,

@@ -102,6 +102,12 @@ Covered::Unconfirmed Settling::unconfirmed(const ReaderScope& scope) const {
         note(source, lack.after);
     for (const Guid& source : doubts_.order.competing)
         note(source, store::max_arrival);
+    // A writer that the daemon has not found again may still send a new reader its history.
+    for (const ServedGroup* group : scope.competing_groups()) {
+        for (const Guid& source : group->returning) {
+            if (!scope.reader.was_served_before()) note(source, store::max_arrival);
+        }
+    }
     for (const auto& [writer, pair] : pairs_) {
         if (!pair.is_active()) continue;
         if (pair.window().may_reorder()) note(pair.traits.source, store::max_arrival);
@@ -490,6 +496,9 @@ void Settling::step(const ReaderScope& scope) {
                 action::Monitor{scope.reader.data.guid.prefix, end_of(pair.window(), known)});
         if (!probes) continue;
         probes_.emplace_back(action::ProbeWriter{writer});
+        // A writer that does not answer may be behind a failed link, together with the reader.
+        if (is_beside_remote_reader(scope, pair))
+            probes_.emplace_back(action::Monitor{scope.reader.data.guid.prefix, scope.now});
         gather_evidence(scope, writer, end_of(pair.window(), known));
     }
     if (former_owners_.take_expired(scope.now) && scope.reader.has_replay)

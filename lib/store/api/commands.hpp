@@ -209,9 +209,9 @@ struct WriterGone {
     // The writer belongs to another group now. This one drops its samples at once, without an
     // event, and answers with WriterForgotten if it has stored any.
     bool has_moved{false};
-    // With `disposes_after`: live sources that hold none of their stored samples, and so keep no
-    // instance alive.
-    std::vector<Guid> empty_writers{};
+    // With `disposes_after`: the samples of a live source up to that arrival are from a run whose
+    // database is lost, and so keep no instance alive.
+    std::map<Guid, Arrival> earlier_runs{};
 };
 using durability::WriterQos;
 // Somebody is there who sends samples of that writer: what is kept of it has no date any more.

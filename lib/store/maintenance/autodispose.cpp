@@ -11,7 +11,7 @@ bool is_left_alive(const SegmentTable& segments,
                    const Group& group,
                    const SampleIndex::Entry& value,
                    const InstanceKey& key,
-                   std::span<const Guid> empty_writers) {
+                   const std::map<Guid, Arrival>& earlier_runs) {
     const WriterIndex writer = segments[value.log].writer;
     std::vector<SampleIndex::Entry> samples = samples_of_instance(group, key);
     const bool has_changed = std::ranges::any_of(samples, [&](const SampleIndex::Entry& entry) {
@@ -21,7 +21,8 @@ bool is_left_alive(const SegmentTable& segments,
     if (has_changed || is_disposed(samples)) return false;
     std::erase_if(samples, [&](const auto& entry) {
         const WriterIndex other = segments[entry.log].writer;
-        return other == writer || std::ranges::count(empty_writers, group.writers[other].guid) > 0;
+        const auto run = earlier_runs.find(group.writers[other].guid);
+        return other == writer || (run != earlier_runs.end() && entry.arrival <= run->second);
     });
     return !holders_of(segments, group, samples).is_held;
 }
@@ -46,7 +47,7 @@ AppendBatch disposes_of(const SegmentTable& segments,
             return;
         const SampleIndex::Instance& instance = history.instance(entry.instance);
         if (instance.values == 0 || history.at(instance.newest_value).arrival != entry.arrival ||
-            !is_left_alive(segments, group, entry, instance.key, command.empty_writers))
+            !is_left_alive(segments, group, entry, instance.key, command.earlier_runs))
             return;
         meta.id.number = next(meta.id.number);
         meta.key = instance.key;

@@ -57,21 +57,6 @@ bool may_be_overwritten(const Group& group, const SourceWriter& writer) {
            writer.retained < static_cast<std::uint64_t>(writer.known.greatest().value);
 }
 
-// Whether the writer is absent, and its samples could not precede any live writer's in a way that
-// matters: each of those is stronger, and only the last value is kept.
-bool is_outranked_by_all(const Group& group, const Guid& absent) {
-    const auto index = find_index(group, absent);
-    const Contract& contract = group.meta.contract;
-    if (!index || group.live_writers.contains(absent) || group.live_writers.empty() ||
-        contract.history != ContractHistory::keep_last || contract.depth != 1)
-        return false;
-    const std::int32_t strength = group.writers[*index].policies.strength(group.meta);
-    return std::ranges::all_of(group.live_writers, [&](const auto& live) {
-        const std::optional<WriterQos>& qos = live.second.qos;
-        return qos && !qos->history && qos->ownership_strength > strength;
-    });
-}
-
 }  // namespace
 
 WallTime saturating_add(WallTime time, Duration delay) {
@@ -207,15 +192,13 @@ void WriterLifecycle::update_owners(const UpdateOwners& command, Out& out) {
             ownership.lapse(writer, noticed, lease, seen_alive);
         }
     }
-    std::set<Guid> awaited = command.awaited;
-    std::erase_if(awaited, [&](const Guid& writer) { return is_outranked_by_all(group, writer); });
-    const std::vector<DeferredInput::Item> settled = group.deferred.take_settled(awaited);
+    const std::vector<DeferredInput::Item> settled = group.deferred.take_settled(command.awaited);
     DeferredInput later = std::exchange(group.deferred, {});
     ownership.enter(Ownership::Phase::catching_up);
     apply(settled, out);
     group.deferred.extend(std::move(later));
-    ownership.enter(awaited.empty() ? Ownership::Phase::live : Ownership::Phase::waiting);
-    if (awaited.empty()) ownership.drop_lapsed();
+    ownership.enter(command.awaited.empty() ? Ownership::Phase::live : Ownership::Phase::waiting);
+    if (command.awaited.empty()) ownership.drop_lapsed();
 }
 
 void WriterLifecycle::retry_deferred(Group& group, Out& out) {

@@ -23,7 +23,7 @@ InstanceKey claimed_instance(const Arbiter::Candidate& sample) {
 
 // A backlog is judged as a reader would have judged it that got each sample in time.
 WallTime judged_at(const Group& group, const Arbiter::Candidate& sample) {
-    const bool is_backlog = group.ownership.phase() == Ownership::Phase::catching_up &&
+    const bool is_backlog = group.ownership.phase() != Ownership::Phase::live &&
                             sample.clock_error != infinite_duration;
     return is_backlog ? to_wall_time(sample.entry->source_timestamp) : sample.received;
 }
@@ -127,30 +127,24 @@ bool Arbiter::outdates(const SampleIndex::Entry& stored, const Candidate& sample
             writer.policies.contract(group_.meta).depth > 1 &&
             other.policies.end_of_lifespan(group_.meta, stored.arrival, stored.source_timestamp) !=
                 WallTime::max();
-        return !may_expire && outdates_late_sample(group_, other, stored, sample);
+        return outdates_late_sample(group_, other, stored, sample) &&
+               !(may_expire && has_older_value(sample));
     }
     if (stored.source_timestamp != written) return stored.source_timestamp > written;
     return is_by_source(group_) && other.guid < writer.guid;
 }
 
-// Whether a late value would take the place of another writer's newer one that has not expired.
-bool Arbiter::evicts_newer(const Candidate& sample) const {
-    const SourceWriter& writer = group_.writers[sample.writer];
-    const SampleIndex& index = group_.histories[writer.history]->index;
+// Whether the sample's history has a value of its instance with an earlier timestamp.
+bool Arbiter::has_older_value(const Candidate& sample) const {
+    const SampleIndex& index = group_.histories[group_.writers[sample.writer].history]->index;
     const SampleIndex::Instance* const instance = retained_instance(index, sample.key);
-    if (instance == nullptr || !holds_value(sample.entry->flags) ||
-        !sample.entry->source_timestamp.valid() ||
-        instance->values < writer.policies.contract(group_.meta).depth)
-        return false;
-    auto at = instance->oldest;
-    while (!holds_value(index.at(at).flags))
-        at = index.at(at).next;
-    const SampleIndex::Entry& oldest = index.at(at);
-    const SourceWriter& other = group_.writers[logs_[oldest.log]->writer];
-    return &other != &writer && oldest.source_timestamp.valid() &&
-           !other.policies.is_expired(
-               group_.meta, oldest.arrival, oldest.source_timestamp, sample.received) &&
-           outdates_late_sample(group_, other, oldest, sample);
+    if (instance == nullptr) return false;
+    for (auto at = instance->oldest; at != SampleIndex::none; at = index.at(at).next) {
+        const SampleIndex::Entry& stored = index.at(at);
+        if (holds_value(stored.flags) && stored.source_timestamp < sample.entry->source_timestamp)
+            return true;
+    }
+    return false;
 }
 
 // The newest value of the instance in some history, or a dispose after it, was written later.
@@ -160,7 +154,6 @@ bool Arbiter::is_outdated(const Candidate& sample) const {
     if (!sample.from_daemon && !is_by_source(group_) && !may_be_late) return false;
     // A moved sample keeps its place in a log, before the samples that were received later.
     if (sample.moved != WallTime{} && !keeps_last(sample)) return false;
-    if (may_be_late && !is_by_source(group_) && evicts_newer(sample)) return true;
     for (const auto& history : group_.histories) {
         const SampleIndex& index = history->index;
         const SampleIndex::Instance* const instance = retained_instance(index, sample.key);
@@ -173,10 +166,34 @@ bool Arbiter::is_outdated(const Candidate& sample) const {
     return false;
 }
 
+// The strongest writer's value replaces whatever the others may still deliver, if only the last
+// value is kept. A stronger writer that is not discovered yet replaces it in turn, unless a claim
+// can lapse while its writer runs.
+bool Arbiter::wins_in_any_order(const Candidate& sample) const {
+    const SourceWriter& writer = group_.writers[sample.writer];
+    const GroupMeta& meta = group_.meta;
+    if (sample.from_daemon || !keeps_last(sample) || writer.policies.contract(meta).depth != 1 ||
+        is_unregister(sample.entry->flags) || !meta.qos.deadline.infinite() ||
+        meta.qos.liveliness.kind != LivelinessKind::automatic)
+        return false;
+    const std::int32_t strength = writer.policies.strength(meta);
+    const auto is_weaker = [&](const SourceWriter& other) {
+        return &other == &writer || !other.in_use || other.retired ||
+               other.policies.strength(meta) < strength;
+    };
+    const auto is_weaker_live = [&](const auto& live) {
+        const std::optional<WriterQos>& qos = live.second.qos;
+        return live.first == writer.guid || (qos && qos->ownership_strength < strength);
+    };
+    return std::ranges::all_of(group_.writers, is_weaker) &&
+           std::ranges::all_of(group_.live_writers, is_weaker_live);
+}
+
 Ruling Arbiter::rule(const Candidate& sample) const {
     const bool keyed = group_.meta.key.keyed;
     if (keyed && sample.key == nullptr) return Ruling::accept;
-    if (group_.ownership.phase() == Ownership::Phase::waiting) return Ruling::defer;
+    if (group_.ownership.phase() == Ownership::Phase::waiting && !wins_in_any_order(sample))
+        return Ruling::defer;
     if (is_overtaken(sample)) return Ruling::discard;
     const std::uint8_t flags = sample.entry->flags;
     const bool leaves = keyed && is_unregister(flags) && !holds_value(flags);

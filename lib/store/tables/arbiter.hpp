@@ -63,8 +63,9 @@ class Arbiter {
         return group.meta.qos.destination_order == DestinationOrderKind::by_source_timestamp;
     }
     [[nodiscard]] Ownership::StrengthOf strengths(const Candidate& sample) const;
+    [[nodiscard]] bool wins_in_any_order(const Candidate& sample) const;
     [[nodiscard]] bool is_overtaken(const Candidate& sample) const;
-    [[nodiscard]] bool evicts_newer(const Candidate& sample) const;
+    [[nodiscard]] bool has_older_value(const Candidate& sample) const;
     [[nodiscard]] bool is_outdated(const Candidate& sample) const;
     [[nodiscard]] bool outdates(const SampleIndex::Entry& stored, const Candidate& sample) const;
     [[nodiscard]] bool keeps_last(const Candidate& sample) const;
