@@ -116,6 +116,10 @@ Outcome add(Accumulator& into, const Parameter& parameter, std::endian order) {
             return set_once(qos.group_coherent_set, read_number(value, order));
         case pid::group_seq_num:
             return set_once(qos.group_sequence, read_number(value, order));
+        case pid::ownership_strength:
+            if (value.size() >= sizeof(std::int32_t))
+                qos.ownership_strength = ByteReader(value, order).i32();
+            return {};
         case pid::related_sample_identity:
             return set_once(into.related, read_sample_id(value, order));
         case pid::eprosima_related_sample_identity:
@@ -170,6 +174,7 @@ void encode_inline_qos(Buffer& out, const InlineQos& qos) {
         list.sequence_number(pid::group_coherent_set, *qos.group_coherent_set);
     }
     if (qos.group_sequence) list.sequence_number(pid::group_seq_num, *qos.group_sequence);
+    if (qos.ownership_strength) list.i32(pid::ownership_strength, *qos.ownership_strength);
     list.finish();
 }
 

@@ -26,6 +26,7 @@ struct InlineQos {
     std::optional<SequenceNumber> coherent_set;
     std::optional<SequenceNumber> group_coherent_set;
     std::optional<SequenceNumber> group_sequence;
+    std::optional<std::int32_t> ownership_strength;  // from another daemon: of the original writer
     // A parameter we do not know says that who does not know it must not use the sample
     // (9.6.2.2.1).
     bool has_unknown_must_understand{false};

@@ -302,6 +302,10 @@ class ScenarioPlayer {
             sample->at > outcome_.operations[sample->operation].written + writer.lifespan)
             return;
         const InstanceChange change = change_of(sample->operation);
+        // A dispose that has lost to another writer's value is replayed as a mere unregister.
+        if (change.lifecycle == Lifecycle::dispose_unregister &&
+            delivered.lifecycle == Lifecycle::unregister && delivered.replayed)
+            return;
         const bool is_value = change.lifecycle == Lifecycle::data && !sample->is_autodispose;
         if (is_value && delivered.words != payload_of(change)) ++record.unknown_samples;
         sample->is_write_dispose =

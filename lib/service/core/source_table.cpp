@@ -121,15 +121,15 @@ SourceWriter& SourceTable::add_writer(ServedGroup& group,
                                       const discovery::EndpointData& writer,
                                       const Location& location,
                                       MonoTime now) {
-    if (const auto life = lives_.find(writer.persistence_guid.value_or(writer.guid));
-        life != lives_.end() && life->second.absent_endpoint == writer.guid)
-        life->second.absent_endpoint = {};
     SourceWriter& added = group.writers[writer.guid];
     added.data = writer;
     added.source = writer.persistence_guid.value_or(writer.guid);
     added.location = location;
+    if (life_of(added.source).absent_endpoint == writer.guid) on_stayed(added.source);
+    // Another endpoint is a new run of the program, which has not matched the readers before.
+    const bool is_same_run = life_of(added.source).absent_endpoint == Guid{};
     // A writer on another host that answers late may have been out of the readers' reach too.
-    const bool has_stayed = stop_awaiting(group, added.source) &&
+    const bool has_stayed = stop_awaiting(group, added.source) && is_same_run &&
                             (location.is_local || now <= after(group.opened, Timing::unreachable));
     added.appeared = has_stayed ? MonoTime::min() : now;
     context_.groups.index_writer(writer.guid, group);

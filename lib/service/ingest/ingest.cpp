@@ -141,6 +141,7 @@ bool Ingest::on_copied(const ServedGroup& group, const Guid& source, Now now) {
 
 std::vector<discovery::EndpointData> Ingest::move_writers(Now now) {
     std::vector<discovery::EndpointData> moved;
+    moves_.drop_originals(now);
     for (const std::string& topic : moves_.take_topics()) {
         const std::vector<ServedGroup*> groups = context_.groups.of_topic(topic);  // moves add some
         for (ServedGroup* group : groups) {

@@ -169,7 +169,9 @@ void OwnerWatch::lapse(const ServedGroup& group,
         writer.source, now.wall, watched.lease->certain_for(), watched.seen_alive};
     if (const SourceWriter* const next = next_run_of(group, writer)) {
         constexpr Duration rounding = std::chrono::milliseconds{1};
-        ended = {writer.source, now.wall - (now.mono - next->first_written) - rounding};
+        const MonoTime last_claim =
+            std::max(next->first_written - rounding, writer.first_samples.last_arrived());
+        ended = {writer.source, now.wall - (now.mono - last_claim)};
     }
     contests_.at(group.handle).lapses.push_back(ended);
     save_lapse(writer.source, ended.noticed);

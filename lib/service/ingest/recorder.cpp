@@ -209,7 +209,7 @@ void Recorder::take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now n
                verdict.meta,
                now.wall,
                std::move(sample.payload));
-    batch_.keep_if_newest();
+    batch_.keep_if_newest(verdict.strength);
     if (losses_.find(group.meta.key) != nullptr) batch_.report_storage();
 }
 

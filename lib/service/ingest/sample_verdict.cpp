@@ -14,6 +14,7 @@ SampleVerdict judge_sample(const rtps::ReceivedSample& sample,
     using Kind = SampleVerdict::Kind;
     SampleMeta meta;
     std::optional<SetName> set;
+    std::optional<std::int32_t> strength;
     meta.id = {source, sample.number};
     meta.source_timestamp = sample.source_timestamp;
     meta.payload_kind = sample.payload_kind;
@@ -24,6 +25,7 @@ SampleVerdict judge_sample(const rtps::ReceivedSample& sample,
         if (qos->original_writer) meta.id = *qos->original_writer;
         if (group.keyed && qos->key_hash) meta.key = InstanceKey{*qos->key_hash};
         meta.related = qos->related;
+        strength = qos->ownership_strength;
         set = set_name(qos->coherent_set, qos->group_coherent_set);
         meta.lifecycle = qos->lifecycle();
         if ((qos->status_info & wire::status_filtered) != 0 || qos->is_for_others)
@@ -34,7 +36,7 @@ SampleVerdict judge_sample(const rtps::ReceivedSample& sample,
         if (meta.payload_kind == PayloadKind::none) set.reset();
         return {Kind::skip, meta, set};
     }
-    if (meta.payload_kind == PayloadKind::none) return {Kind::store, meta, set};
+    if (meta.payload_kind == PayloadKind::none) return {Kind::store, meta, set, strength};
 
     const auto encapsulation = wire::decode_encapsulation(sample.payload.view());
     if (!encapsulation) return {Kind::malformed, meta, set};
@@ -42,7 +44,7 @@ SampleVerdict judge_sample(const rtps::ReceivedSample& sample,
     // a Fast DDS 2.9 process aborts on them.
     const auto representation = wire::representation_of(encapsulation->kind);
     const bool is_expected = representation == group.representation;
-    return {is_expected ? Kind::store : Kind::foreign_representation, meta, set};
+    return {is_expected ? Kind::store : Kind::foreign_representation, meta, set, strength};
 }
 
 }  // namespace durability::service

@@ -19,7 +19,8 @@ struct SampleVerdict {
     };
     Kind kind{Kind::store};
     SampleMeta meta;
-    std::optional<SetName> set;  // the coherent set it is of
+    std::optional<SetName> set;              // the coherent set it is of
+    std::optional<std::int32_t> strength{};  // see wire::InlineQos::ownership_strength
 };
 [[nodiscard]] SampleVerdict judge_sample(const rtps::ReceivedSample& sample,
                                          const Guid& source,

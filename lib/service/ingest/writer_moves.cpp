@@ -135,10 +135,21 @@ void WriterMoves::on_committed(const store::Committed& committed, Now now) {
 void WriterMoves::finish(const Guid& source, Now now) {
     Copy& copy = copies_.at(source);
     copy.is_committed = true;
-    ServedGroup* const from = context_.groups.find(copy.from);
-    if (from == nullptr || from->state != ServedGroup::State::open) return;
-    drop(*from, source, now);
-    report(*from, source, "its samples are served to other hosts too", now);
+    copy.drop_by = after(now.mono, Timing::rediscovery);
+    drop_originals(now);
+}
+
+// A reader that was matched before the move does not get the copies.
+void WriterMoves::drop_originals(Now now) {
+    for (auto& [source, copy] : copies_) {
+        if (copy.drop_by == MonoTime::max()) continue;
+        ServedGroup* const from = context_.groups.find(copy.from);
+        if (from != nullptr && from->is_minded && now.mono < copy.drop_by) continue;
+        copy.drop_by = MonoTime::max();
+        if (from == nullptr || from->state != ServedGroup::State::open) continue;
+        drop(*from, source, now);
+        report(*from, source, "its samples are served to other hosts too", now);
+    }
 }
 
 void WriterMoves::drop(ServedGroup& confined, const Guid& source, Now now) {

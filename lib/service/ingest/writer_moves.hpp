@@ -46,6 +46,8 @@ class WriterMoves {
 
     void on_copied(const store::WriterCopied& copied, Now now);
     void on_committed(const store::Committed& committed, Now now);
+    // Drops the originals of committed copies, unless a replay may still need them.
+    void drop_originals(Now now);
     void on_forgotten(const store::WriterForgotten& forgotten);
     // Forgets the order of the copies of sources that SourceTable no longer knows.
     void forget_unknown();
@@ -58,6 +60,7 @@ class WriterMoves {
         GroupHandle to{0};
         std::optional<SequenceNumber> last{};  // nothing: the store has not copied them yet
         bool is_committed{false};
+        MonoTime drop_by{MonoTime::max()};  // set while committed copies still have their originals
     };
     void keep_order(const store::WriterCopied& copied);
     void finish(const Guid& source, Now now);

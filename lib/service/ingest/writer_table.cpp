@@ -85,11 +85,11 @@ std::map<Guid, Arrival> earlier_runs(const participant::Participant& ingest,
 SourceWriter& WriterTable::add(ServedGroup& group, const discovery::EndpointData& writer, Now now) {
     // Echo readers may have acknowledged for the writer so far.
     participant_.unmatch_writer(writer.guid);
-    SourceWriter& added = sources_.add_writer(
-        group, writer, sources_.location_of(writer, participant_.spdp()), now.mono);
     if (const auto* owner = participant_.spdp().find(writer.guid.prefix);
         owner != nullptr && owner->knew_earlier_run)
-        sources_.on_stayed(added.source);
+        sources_.on_stayed(writer.persistence_guid.value_or(writer.guid));
+    SourceWriter& added = sources_.add_writer(
+        group, writer, sources_.location_of(writer, participant_.spdp()), now.mono);
     sets_.add_writer(writer);
     // The writer may already be sending to the reader of another group, or of an earlier run.
     if (group.state == ServedGroup::State::opening &&

@@ -143,6 +143,9 @@ void Delivery::add_reader(LateReader added, Now now) {
 
 void Delivery::recognize(LateReader& reader, MonoTime now) {
     const Covered* const known = progress_.find(key_, reader.data.guid);
+    // A reader that the daemon finds late may have been out of the writers' reach as well.
+    const bool is_found_late = is_present(reader) && decider_for(group_, reader).has_windows() &&
+                               now > after(group_.opened, Timing::unreachable);
     if (known != nullptr) {
         reader.entry = known->is_there() ? LateReader::Entry::stayed : LateReader::Entry::returned;
         reader.has_replay = true;
@@ -152,9 +155,7 @@ void Delivery::recognize(LateReader& reader, MonoTime now) {
         // an unmatched Cyclone DDS reader would affect its siblings, so it must have made progress.
         if (!reader.shares_position() || known->is_begun || !known->missing.contains(1))
             reader.types_may_differ = false;
-        // A reader that the daemon finds late may have been out of the writers' reach as well.
-        if (known->is_there() && decider_for(group_, reader).has_windows() &&
-            now > after(group_.opened, Timing::unreachable)) {
+        if (is_found_late) {
             reader.present_since = group_.opened;
             reader.was_cut_off = !reader.location.is_on_this_machine() &&
                                  now > after(group_.opened, Timing::periodic_repair);
@@ -165,6 +166,8 @@ void Delivery::recognize(LateReader& reader, MonoTime now) {
     }
     if (known == nullptr) recognize_by_other_groups(reader);
     reader.settling.start(scope(reader, now), key_.process);
+    if (is_found_late && !reader.was_cut_off && !reader.location.is_on_this_machine())
+        reader.settling.open_outage_windows(scope(reader, now), Outage{group_.opened});
     await_predecessor(reader, now);
 }
 

@@ -258,7 +258,8 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
         if (is_hidden) sample.meta.lifecycle = Lifecycle::dispose;
         const SampleForm form{sample.meta.key && facts_.sends_key_hashes(sample.meta.id.writer),
                               to_fastdds_3,
-                              drops_repeats && may_be_repeat(sample, reader, group)};
+                              drops_repeats && may_be_repeat(sample, reader, group),
+                              reader.is_daemon()};
         rtps::ReplaySample& replay =
             samples.emplace_back(to_replay(sample, read.bytes, group, reader.data.vendor, form));
         replay.source_timestamp = vary_timestamp(replay.source_timestamp, variant);

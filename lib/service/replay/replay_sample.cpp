@@ -130,6 +130,7 @@ rtps::ReplaySample to_replay(const store::ReadSample& sample,
     qos.status_info = static_cast<std::uint32_t>(sample.meta.lifecycle);
     if (!form.omits_original_writer) qos.original_writer = sample.meta.id;
     qos.related = sample.meta.related;
+    if (form.is_to_daemon) qos.ownership_strength = sample.strength;
     wire::encode_inline_qos(replay.inline_qos, qos);
     return replay;
 }

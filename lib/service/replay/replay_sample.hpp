@@ -14,6 +14,7 @@ struct SampleForm {
     bool is_from_fastdds{false};
     bool is_to_fastdds_3{false};
     bool omits_original_writer{false};  // no PID_ORIGINAL_WRITER_INFO (fact sheet 5.2)
+    bool is_to_daemon{false};
 };
 
 // Another fraction of the same nanosecond, which applications cannot tell from the original. Each

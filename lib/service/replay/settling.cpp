@@ -104,9 +104,11 @@ Covered::Unconfirmed Settling::unconfirmed(const ReaderScope& scope) const {
         note(source, store::max_arrival);
     // A writer that the daemon has not found again may still send a new reader its history.
     for (const ServedGroup* group : scope.competing_groups()) {
-        for (const Guid& source : group->returning) {
-            if (!scope.reader.was_served_before()) note(source, store::max_arrival);
-        }
+        if (group->returning.empty() || scope.reader.was_served_before() ||
+            scope.facts.returning_until(*group) <= scope.now)
+            continue;
+        for (const Guid& source : group->returning)
+            note(source, store::max_arrival);
     }
     for (const auto& [writer, pair] : pairs_) {
         if (!pair.is_active()) continue;
@@ -141,9 +143,13 @@ Pair* Settling::pair_with(const ReaderScope& scope, const SourceWriter& writer) 
     return traits ? &pairs_.at(writer.data.guid) : nullptr;
 }
 
-// A writer that has crashed before the reader's start has given it nothing to dispose.
+// A writer that has crashed before the reader's start has given it nothing to dispose. Its last
+// packets may still arrive just afterwards, but no answer to the reader's first probe.
 void Settling::note_autodispose(const ReaderScope& scope, const Pair& pair, MonoTime heard) {
-    if (pair.traits.autodisposes && heard >= scope.reader.created)
+    const bool has_answered =
+        pair.asked() != MonoTime::min() && pair.answer() == Pair::Answer::given;
+    const Duration in_flight = has_answered ? Duration{} : Timing::probe_answer;
+    if (pair.traits.autodisposes && heard >= after(scope.reader.created, in_flight))
         autodisposing_.emplace(pair.traits.source,
                                scope.progress.arrival_at(scope.reader.present_since));
 }

@@ -30,6 +30,8 @@ class Settling {
     void on_reader_silent(MonoTime since) { silent_since_ = std::min(silent_since_, since); }
     // False: nothing was waiting for the answer.
     bool on_reader_answered(const ReaderScope& scope, std::optional<Outage> outage);
+    // For an outage that the probes have not seen.
+    void open_outage_windows(const ReaderScope& scope, const Outage& outage);
     // The reader may lack any sample that has arrived after that one.
     void on_absence(const ReaderScope& scope, Arrival after);
     // Another daemon has sent samples of the source, which have arrived after that one.
@@ -119,7 +121,6 @@ class Settling {
                  const Covered& known);
     void gather_evidence(const ReaderScope& scope, const Guid& writer, MonoTime end = {});
     void open_discovery_window(const ReaderScope& scope, const SourceWriter& writer);
-    void open_outage_windows(const ReaderScope& scope, const Outage& outage);
     void ask_cut_off_writers(const ReaderScope& scope, const Outage& outage);
     void note_autodispose(const ReaderScope& scope, const Pair& pair, MonoTime heard);
     void check_backlogs(const ReaderScope& scope);

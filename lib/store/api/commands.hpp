@@ -73,6 +73,7 @@ class AppendBatch {
         // Of a backlog from an unverified clock: the other writers whose values outdate it by a
         // later timestamp, each from the given number on.
         std::span<const SampleId> rivals{};
+        std::optional<std::int32_t> strength{};  // of a copy's writer, if the other daemon has said
         // Owns a large payload. The store may take the bytes, and `payload` is invalid afterwards.
         Buffer* owner{nullptr};
 
@@ -101,7 +102,10 @@ class AppendBatch {
              bool comes_once = false);
     // The sample added last is from another daemon: it is not stored above a newer value of its
     // writer or of its KEEP_LAST history.
-    void keep_if_newest() { entries_.back().must_be_newest = true; }
+    void keep_if_newest(std::optional<std::int32_t> strength = {}) {
+        entries_.back().must_be_newest = true;
+        entries_.back().strength = strength;
+    }
     // Sets Entry::reports_win of the sample added last.
     void report_win() { entries_.back().reports_win = true; }
     void report_storage() { entries_.back().reports_storage = true; }
@@ -601,6 +605,7 @@ struct ReadSample {
     PayloadKind sibling_kind{PayloadKind::none};
     // Of the only value of an instance: the writer that has disposed the instance since.
     std::optional<Guid> disposed_by{};
+    std::optional<std::int32_t> strength{};  // of its writer, with EXCLUSIVE ownership and if known
 };
 struct SamplesRead {
     std::uint64_t ticket{0};

@@ -58,7 +58,7 @@ void DeferredInput::add(std::span<const AppendBatch::Entry> entries) {
                   entry.received,
                   Payload::borrowed(entry.payload),
                   entry.comes_once);
-        if (entry.must_be_newest) batch.keep_if_newest();
+        if (entry.must_be_newest) batch.keep_if_newest(entry.strength);
         if (entry.reports_win) batch.report_win();
         if (entry.reports_storage) batch.report_storage();
         if (entry.is_moved) batch.mark_as_moved();

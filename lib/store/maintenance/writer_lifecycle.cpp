@@ -2,6 +2,7 @@
 
 #include "store/maintenance/autodispose.hpp"
 #include "store/read/describe.hpp"
+#include "store/tables/arbiter.hpp"
 
 #include <fmt/format.h>
 
@@ -81,8 +82,13 @@ void WriterLifecycle::resume(const ResumeWriter& command, Arrival last_arrival, 
     live.is_matched = live.is_matched || command.ticket != 0;
     if (command.qos) {
         live.qos = command.qos;
-        if (const auto index = find_index(group, guid))
+        if (const auto index = find_index(group, guid)) {
+            const bool has_only_copies =
+                !group.writers[*index].policies.qos() && group.writers[*index].copied_strength;
             change_qos(group, *index, *command.qos, out);
+            if (has_only_copies)
+                Arbiter(group, segments_.slots()).record_copies(*index, reporter_.now());
+        }
     }
     group.deferred.cancel_gone(guid);
     if (group.ownership.confirm(guid)) retry_deferred(group, out);

@@ -230,6 +230,11 @@ SamplesRead SampleReader::read(const ReadSamples& command, Out& out) {
         for (const Wanted& one : wanted)
             answer.samples[one.result].disposed_by = disposer_of(segments_, group, one);
     }
+    if (group.meta.key.ownership == OwnershipKind::exclusive) {
+        for (const Wanted& one : wanted)
+            answer.samples[one.result].strength =
+                group.writers[segments_[one.entry.log].writer].known_strength();
+    }
     return answer;
 }
 

@@ -69,10 +69,12 @@ Ownership::StrengthOf Arbiter::strengths(const Candidate& sample) const {
         constexpr auto weakest = std::int64_t{std::numeric_limits<std::int32_t>::min()} - 1;
         const auto index = find_index(group_, guid);
         if (!index) return weakest;
-        const WriterPolicies& policies = group_.writers[*index].policies;
-        // Another daemon does not say how strong the writer was, so a live owner keeps its value.
-        if (sample.from_daemon && *index == sample.writer && !policies.qos()) return weakest;
-        return policies.strength(group_.meta);
+        const SourceWriter& writer = group_.writers[*index];
+        if (const auto strength = writer.known_strength()) return *strength;
+        // An older release does not say how strong the writer was, so a live owner keeps its value.
+        return sample.from_daemon && *index == sample.writer
+                   ? weakest
+                   : writer.policies.strength(group_.meta);
     };
 }
 
@@ -85,7 +87,9 @@ bool Arbiter::keeps_last(const Candidate& sample) const {
 bool Arbiter::is_overtaken(const Candidate& sample) const {
     const SourceWriter& writer = group_.writers[sample.writer];
     if (sample.entry->number > writer.known.greatest()) return false;
-    if (!sample.from_daemon && !keeps_last(sample)) return false;
+    // A log takes each value that its writer sends.
+    if (!sample.from_daemon && !keeps_last(sample) && holds_value(sample.entry->flags))
+        return false;
     const SampleIndex& index = group_.histories[writer.history]->index;
     const SampleIndex::Instance* const instance = retained_instance(index, sample.key);
     if (instance == nullptr) return false;
@@ -228,6 +232,20 @@ void Arbiter::record_found(const FoundKeys& found) {
         const WriterIndex writer = logs_[entry.log]->writer;
         if (key != found.end() && !group_.writers[writer].retired)
             record({writer, &entry, &key->second.key, key->second.received}, Ruling::discard);
+    });
+}
+
+void Arbiter::record_copies(WriterIndex writer, WallTime now) {
+    if (!is_exclusive(group_)) return;
+    visit_retained(group_, [&](const SampleIndex::Entry& entry, const SampleIndex& index) {
+        if (logs_[entry.log]->writer != writer) return;
+        const bool has_key = group_.meta.key.keyed && entry.instance != SampleIndex::none;
+        record({writer,
+                &entry,
+                has_key ? &index.instance(entry.instance).key : nullptr,
+                entry.source_timestamp.valid() ? std::min(now, to_wall_time(entry.source_timestamp))
+                                               : now},
+               Ruling::discard);
     });
 }
 

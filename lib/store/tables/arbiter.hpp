@@ -53,6 +53,8 @@ class Arbiter {
     void record(const Candidate& sample, Ruling ruling);
     // Adds the claims of stored samples that had no key when they arrived.
     void record_found(const FoundKeys& found);
+    // Adds the claims of a writer that is discovered after another daemon has sent its samples.
+    void record_copies(WriterIndex writer, WallTime now);
     // Ends recovery: retired writers own nothing, and all others are unconfirmed.
     void finish_recovery();
     // Bounds the memory of claims on instances of which nothing is retained.

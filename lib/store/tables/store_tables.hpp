@@ -102,6 +102,11 @@ struct SourceWriter {
         state_since = received;
     }
     // Makes the sample's number known.
+    // Of a writer that only another daemon has discovered: its OWNERSHIP_STRENGTH. Not stored.
+    std::optional<std::int32_t> copied_strength{};
+    [[nodiscard]] std::optional<std::int32_t> known_strength() const {
+        return policies.qos() ? policies.qos()->ownership_strength : copied_strength;
+    }
     // The last sample that was stored or has lost, also if it is no longer retained.
     SampleIndex::Entry last_seen{};
     void note_number(const SampleIndex::Entry& sample) {

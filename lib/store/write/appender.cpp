@@ -99,6 +99,7 @@ bool Appender::take(Group& group, std::span<const AppendBatch::Entry> entries, O
     const bool is_set = entries.size() > 1;
     if (!is_set && (number.value < 1 || number > max_sequence_number)) return true;
     const WriterIndex index = obtain_writer(group, entry.meta.id.writer);
+    if (entry.strength) group.writers[index].copied_strength = entry.strength;
     if (!(is_set ? store_set(group, index, entries, out) : store_sample(group, index, entry, out)))
         return false;
     if (group.writers[index].known.has_open_holes() && is_first_hand(group, entry))

@@ -259,6 +259,11 @@ TEST_CASE("stories: races that few seeds have") {
         4094,  // a value overtakes a slightly older one of its host, which the other daemon has
                // stored
         4305,  // the other daemon reports a gap whose samples wait here for the fetch
+        4495,  // a moved writer's old samples arrive after another group's, and the host reboots
+        5138,  // a daemon misses the owner's goodbye, and a delayed announcement revives that owner
+        5354,  // a writer crashes unheard, and the daemon that has vouched for it restarts
+        900681,  // a reader starts just after the crash of a writer with autodispose
+        910248,  // a new primary's samples arrive as copies beside a live standby
     });
 }
 

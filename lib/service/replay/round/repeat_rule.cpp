@@ -116,9 +116,13 @@ class RepeatCheck {
             return one.id.writer == source && rule_.needs_repeat(value_, one);
         };
         if (instance_has(is_older)) return true;
-        return rule_.kind != OrderingRule::Kind::log &&
-               round_.may_be_evicted(source, sample_.instance) &&
-               round_.outdates_evicted(sample_, source);
+        // In a log only an evicted dispose could do harm, so the store must have named the
+        // instance.
+        const bool is_evicted = rule_.kind == OrderingRule::Kind::log
+                                    ? sample_.instance != store::unkeyed_instance &&
+                                          round_.is_evicted(source, sample_.instance)
+                                    : round_.may_be_evicted(source, sample_.instance);
+        return is_evicted && round_.outdates_evicted(sample_, source);
     }
 
     const store::ListedSample& sample_;
