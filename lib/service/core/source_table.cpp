@@ -100,6 +100,10 @@ void SourceTable::on_group_opened(ServedGroup& group, const store::OpenedGroup& 
         group.authors.insert(writer.source_writer);
         if (!writer.retired && !group.has_writer_of(writer.source_writer))
             group.returning.insert(writer.source_writer);
+        // The last run may have ended before it had recorded the restart of a persistence GUID.
+        const Publisher& known = of(writer.source_writer);
+        if (known.endpoint != Guid{} && known.restarted_after < writer.restarted_after)
+            on_restarted(writer.source_writer, writer.restarted_after);
     }
     for (const Guid& source : group.authors) {
         const bool is_new = !contains(source);

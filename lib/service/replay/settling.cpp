@@ -104,11 +104,11 @@ Covered::Unconfirmed Settling::unconfirmed(const ReaderScope& scope) const {
         note(source, store::max_arrival);
     // A writer that the daemon has not found again may still send a new reader its history.
     for (const ServedGroup* group : scope.competing_groups()) {
-        if (group->returning.empty() || scope.reader.was_served_before() ||
-            scope.facts.returning_until(*group) <= scope.now)
-            continue;
-        for (const Guid& source : group->returning)
-            note(source, store::max_arrival);
+        for (const Guid& source : group->returning) {
+            if (!scope.reader.was_served_before() &&
+                scope.facts.writer_state(*group, source, scope.reader).is_heard)
+                note(source, store::max_arrival);
+        }
     }
     for (const auto& [writer, pair] : pairs_) {
         if (!pair.is_active()) continue;

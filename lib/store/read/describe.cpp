@@ -78,6 +78,7 @@ OpenedGroup describe(const SegmentTable& segments, const Group& group) {
         const SourceWriter& writer = group.writers[place];
         if (!writer.in_use || segments.is_leaving(writer)) continue;
         opened.writers.push_back(describe(segments, writer));
+        opened.writers.back().restarted_after = writer.restarted_after;
         if (const auto& value = newest[place].value)
             opened.writers.back().newest_value = value->arrival;
     }

@@ -109,8 +109,12 @@ struct SourceWriter {
     }
     // The last sample that was stored or has lost, also if it is no longer retained.
     SampleIndex::Entry last_seen{};
+    Arrival restarted_after{0};  // see KnownWriter
     void note_number(const SampleIndex::Entry& sample) {
         known.insert(sample.number);
+        if (sample.number <= last_seen.number && sample.arrival > last_seen.arrival &&
+            sample.source_timestamp > last_seen.source_timestamp)
+            restarted_after = last_seen.arrival;
         last_seen = sample;
         if (is_unregister(sample.flags)) last_unregister = std::max(last_unregister, sample.number);
     }
