@@ -709,6 +709,63 @@ TEST_CASE("replication: a standby takes over during a fetch") {
     CHECK(world.daemon(0).retained().at(0).back().id.writer == standby.guid());
 }
 
+TEST_CASE("replication: the copy of an undiscovered writer's value wins or loses by its strength") {
+    const std::int32_t strength = GENERATE(5, 20);
+    CAPTURE(strength);
+    Servers world;
+    world.config.default_contract = {};
+    world.start_daemon(0);
+    world.start_daemon(1);
+    Application& known = world.start_application(vendor::eclipse);
+    ModelWriter& owner = world.matched_writer(known, exclusive(transient, 10));
+    world.write(owner);
+    world.run(1s);
+    // Otherwise the first daemon would reject the weaker value itself.
+    world.cut(known, 0);
+    world.run(30s);
+    Application& hidden = world.start_application(vendor::eclipse);
+    world.cut(hidden, 1);
+    ModelWriter& rival = world.matched_writer(hidden, exclusive(transient, strength));
+    world.write(rival);
+    world.run(1s);
+    world.sync();
+    const Guid winner = strength > 10 ? rival.guid() : owner.guid();
+    CHECK(world.daemon(1).retained().at(0).back().id.writer == winner);
+
+    // Once its writer is discovered, the copy is a claim.
+    world.restore(hidden, 1);
+    world.run(15s);
+    world.write(owner);
+    world.run(5s);
+    CHECK(world.daemon(1).retained().at(0).back().id.writer == winner);
+}
+
+TEST_CASE("replication: a daemon that has missed the owner's goodbye takes the standby's value") {
+    Servers world;
+    world.config.default_contract = {};
+    world.start_daemon(0);
+    world.start_daemon(1);
+    Application& primary = world.start_application(vendor::eclipse);
+    ModelWriter& owner = world.matched_writer(primary, exclusive(transient, 20));
+    ModelWriter& standby =
+        world.matched_writer(world.start_application(vendor::eclipse), exclusive(transient, 10));
+    world.write(owner);
+    world.run(1s);
+    // The daemon finds the owner again, and meets the other daemon only after the lost goodbye.
+    world.end_daemon(Ending::killed, 0);
+    world.cut(0, 1);
+    world.start_daemon(0);
+    world.run(1s);
+    world.cut(primary, 0);
+    world.end_application(primary, Ending::farewell);
+    world.run(100ms);
+    world.restore(0, 1);
+    world.sync();
+    world.write(standby);
+    world.run(500ms);
+    CHECK(world.daemon(0).retained().at(0).back().id.writer == standby.guid());
+}
+
 TEST_CASE("replication: two daemons that fetch from each other at once end with the same log") {
     const int pause_ms = GENERATE(range(10, 200, 20));
     CAPTURE(pause_ms);

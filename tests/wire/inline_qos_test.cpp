@@ -145,6 +145,7 @@ TEST_CASE("what is encoded is what is decoded") {
     qos.coherent_set = SequenceNumber{8};
     qos.group_coherent_set = SequenceNumber{-4294967296};
     qos.group_sequence = SequenceNumber{12};
+    qos.ownership_strength = -7;
     Buffer out;
     encode_inline_qos(out, qos);
     CHECK(out.size() % 4 == 0);
