@@ -162,6 +162,35 @@ TEST_CASE("after an unseen end, only a reader that ignores older values gets a d
     CHECK(std::ranges::count(reader.received, true, &Delivered::replayed) == (is_marked ? 1 : 0));
 }
 
+TEST_CASE("a relying writer that ends just after a restart has not served a present reader") {
+    const Ending ending = GENERATE(Ending::farewell, Ending::killed);
+    const bool is_port_closed = GENERATE(false, true);
+    CAPTURE(ending, is_port_closed);
+    OneHost world(1);
+    world.reports_unreachable = is_port_closed;
+    const EndpointChoice choice{.durability = DurabilityKind::persistent,
+                                .user_data = "durabilityd=relies;"};
+    Application& first = world.start(vendor::eclipse);
+    world.write_history(first, 1, choice);
+    world.end_application(first, Ending::farewell);
+    Application& listener = world.start(vendor::eclipse);
+    const AppReader& reader = world.create_reader(listener, {});
+    world.run(20s);
+    world.end_daemon(Ending::stopped);
+    world.start_daemon();
+    world.run(500ms);
+    Application& talker = world.start(vendor::eprosima);
+    world.part(talker, listener);
+    ModelWriter& writer = world.create_writer(talker, choice);
+    world.run(100ms);
+    world.change(talker, writer, {.value = 2});
+    world.run(100ms);
+    world.end_application(talker, ending);
+    world.create_reader(world.start(vendor::eclipse), {});  // for which the writer is probed
+    world.run(40s);
+    CHECK(std::ranges::count(reader.received, true, &Delivered::replayed) == 2);
+}
+
 TEST_CASE("a reader that a restarted daemon finds after a new writer gets that writer's value") {
     const std::string mark = GENERATE("", "durabilityd=relies;");
     CAPTURE(mark);

@@ -34,6 +34,17 @@ void note_missed(ServedGroup& group,
                           writer.location});
 }
 
+EndedWriter describe_end(ServedGroup& group,
+                         const SourceWriter& writer,
+                         const std::optional<rtps::WriterStatus>& status,
+                         MonoTime last_heard) {
+    EndedWriter ended{&group, writer.data.guid, writer.source, last_heard};
+    if (status) ended.first_held = first_held(writer, *status);
+    ended.relies_on_service = discovery::relies_on_service(writer.data);
+    ended.is_unheard = !has_all_samples(writer, status);
+    return ended;
+}
+
 // Whether the sample may lose to another writer's, by ownership or because it is late, and the type
 // that shows the instances of both is still being requested.
 bool needs_key_to_rank(const ServedGroup& group,
@@ -500,11 +511,8 @@ std::optional<EndedWriter> WriterTable::on_port_closed(const Guid& writer) {
         parts_.publishers.on_end(*group, source, Publisher::End::crash, owner->heard);
         sources_.on_port_closed(source);
     }
-    EndedWriter ended{group, writer, source, owner->heard};
-    const auto status = participant_.writer_status(writer);
-    if (status) ended.first_held = first_held(group->writers.at(writer), *status);
-    ended.is_unheard = !has_all_samples(group->writers.at(writer), status);
-    return ended;
+    return describe_end(
+        *group, group->writers.at(writer), participant_.writer_status(writer), owner->heard);
 }
 
 void WriterTable::detach(ServedGroup& group,
@@ -534,17 +542,15 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
     }
     record_delayed(group->meta.key.topic);
     SourceWriter& source = group->writers.at(writer);
-    EndedWriter ended{group, writer, source.source, last_heard, end == Publisher::End::exit};
     const auto status = participant_.writer_status(writer);
+    EndedWriter ended = describe_end(*group, source, status, last_heard);
+    ended.has_exited = end == Publisher::End::exit;
     report_unreceived(*group, source, status, ended, now);
     if (!checks_.contains(writer))
         note_missed(*group, source, status, {last_heard, now.wall - (now.mono - last_heard)});
-    if (status) ended.first_held = first_held(source, *status);
-    ended.relies_on_service = discovery::relies_on_service(source.data);
     // A writer that was discovered again may end before its next HEARTBEAT.
     const SequenceNumber last =
         status ? std::max(status->announced_last, status->received) : SequenceNumber{};
-    ended.is_unheard = !has_all_samples(source, status);
     if (ended.has_exited && !ended.is_unheard && !group->policy.is_cover())
         exited_.add(group->handle, source, last, now.mono);
     if (ended.has_exited && (last.value > 0 || group->authors.contains(source.source)) &&

@@ -67,7 +67,15 @@ void Settling::restore_order(const ReaderScope& scope, const Covered& known) {
     was_served_earlier_ = was_served_earlier_ || (known.is_there() && !known.acknowledged.empty());
     for (const Guid& writer : known.cut_off_writers)
         unheard_.suspect(writer);
-    if (!known.cut_off_writers.empty()) unheard_.on_outage(scope.reader.appeared);
+    for (const auto& [writer, after] : known.unconfirmed) {
+        const auto is_author = [&one = writer](const ServedGroup* group) {
+            return group->authors.contains(one);
+        };
+        if (known.is_there() && writer.entity.is_writer() &&
+            std::ranges::none_of(scope.competing_groups(), is_author))
+            unheard_.suspect(writer);
+    }
+    unheard_.on_outage(scope.reader.appeared);
 }
 
 void Settling::restore(const ReaderScope& scope,
@@ -86,6 +94,21 @@ void Settling::restore(const ReaderScope& scope,
         doubts_.order.competing.insert(source);
         unsettled_.insert(source);
     }
+}
+
+// The store does not know these writers, so only the reader's record can tell the next run that one
+// may have written its first value during the downtime.
+std::vector<Guid> Settling::empty_writers(const ReaderScope& scope) const {
+    constexpr std::size_t most_writers = 4;
+    std::vector<Guid> writers;
+    for (const ServedGroup* group : scope.competing_groups()) {
+        for (const auto& [guid, writer] : group->writers) {
+            if (writers.size() < most_writers && !group->authors.contains(writer.source) &&
+                pairs_.contains(guid) && !pairs_.at(guid).has_ended())
+                writers.push_back(guid);
+        }
+    }
+    return writers;
 }
 
 Covered::Unconfirmed Settling::unconfirmed(const ReaderScope& scope) const {
@@ -110,6 +133,8 @@ Covered::Unconfirmed Settling::unconfirmed(const ReaderScope& scope) const {
                 note(source, store::max_arrival);
         }
     }
+    for (const Guid& writer : empty_writers(scope))
+        note(writer, store::max_arrival);
     for (const auto& [writer, pair] : pairs_) {
         if (!pair.is_active()) continue;
         if (pair.window().may_reorder()) note(pair.traits.source, store::max_arrival);
@@ -366,12 +391,19 @@ void Settling::begin_order_check(const ReaderScope& scope) {
     const MonoTime now = scope.now;
     invariant(round_doubts_.empty(), "the last round has resolved its doubts");
     Reordering& order = round_doubts_.order = std::exchange(doubts_.order, {});
-    if (now > after(served_, Timing::rediscovery)) replayed_.clear();
+    if (now > after(served_, Timing::rediscovery)) {
+        replayed_.clear();
+        has_replayed_dispose_ = false;
+    }
     if (order.follows_replay()) served_ = now;
     order.unknown_through = std::min(order.unknown_through, scope.progress.arrival_at(now));
-    if (!order.overtaken.empty()) order.replayed = replayed_;
+    if (!order.overtaken.empty()) {
+        order.replayed = replayed_;
+        order.has_false_disposes = order.has_false_disposes || has_replayed_dispose_;
+    }
     for (const auto& [series, value] : order.sent) {
         if (replayed_.size() < Reordering::most_sent) replayed_.insert(series);
+        has_replayed_dispose_ = has_replayed_dispose_ || value.lifecycle != Lifecycle::data;
     }
 }
 

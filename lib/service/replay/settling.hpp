@@ -114,6 +114,7 @@ class Settling {
   private:
     // Null: the writer does not match the reader.
     [[nodiscard]] Pair* pair_with(const ReaderScope& scope, const SourceWriter& writer);
+    [[nodiscard]] std::vector<Guid> empty_writers(const ReaderScope& scope) const;
     void restore_order(const ReaderScope& scope, const Covered& known);
     void restore(const ReaderScope& scope,
                  const ServedGroup& group,
@@ -143,6 +144,7 @@ class Settling {
     std::set<Guid> unchecked_;
     MonoTime served_{MonoTime::min()};     // when the reader last acknowledged values of the daemon
     std::set<std::uint64_t> replayed_;     // see Reordering
+    bool has_replayed_dispose_{false};     // as the last sample of one of those
     MonoTime last_exit_{MonoTime::min()};  // of a writer that matched the reader
     MonoTime silent_since_{MonoTime::max()};
     bool has_record_{false};

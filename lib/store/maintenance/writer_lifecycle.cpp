@@ -54,7 +54,11 @@ void find_newest(const SegmentTable& segments,
 
 // Which writer replaced a sample before this run is not recorded.
 bool may_be_overwritten(const Group& group, const SourceWriter& writer) {
+    const auto evicts = [&](const SourceWriter& one) {
+        return one.policies.contract(group.meta).history == ContractHistory::keep_last;
+    };
     return group.by_guid.size() > 1 && group.meta.contract.scope == ContractScope::topic &&
+           std::ranges::any_of(group.writers, evicts) &&
            writer.retained < static_cast<std::uint64_t>(writer.known.greatest().value);
 }
 

@@ -19,9 +19,10 @@ constexpr Duration timeout = 60s;
 
 class Player {
   public:
-    explicit Player(const stories::Story& story)
+    Player(const stories::Story& story, bool closes_ports)
         : stage_{story, World(story.scenario.seed)}, random_(~story.scenario.seed) {
         world_.use_hosts(2);
+        world_.reports_unreachable = closes_ports;
         world_.config = config_of(story.scenario);
         world_.applications_describe_types = story.scenario.topic.keys > 0;
         world_.network.stalls = {0.03, up_to(700ms)};
@@ -237,10 +238,11 @@ class Player {
     stories::Findings findings_;
 };
 
-void check_stories(const std::vector<std::uint64_t>& seeds) {
+// With `closes_ports`, a crash shows at the next probe, and otherwise when the lease ends.
+void check_stories(const std::vector<std::uint64_t>& seeds, bool closes_ports = false) {
     for (const std::uint64_t seed : seeds) {
         const stories::Story story = stories::generate(seed, true);
-        const std::string findings = describe(Player(story).play());
+        const std::string findings = describe(Player(story, closes_ports).play());
         INFO(title(story) << '\n' << findings);
         CHECK(findings.empty());
     }
@@ -249,6 +251,10 @@ void check_stories(const std::vector<std::uint64_t>& seeds) {
 TEST_CASE("stories: two simulated daemons are killed, rebooted and replaced in turn",
           "[stories][generator]") {
     check_stories(chosen_seeds(300));
+}
+
+TEST_CASE("stories: the same where a crash closes the writer's port", "[stories][generator]") {
+    check_stories(chosen_seeds(300), true);
 }
 
 TEST_CASE("stories: races that few seeds have") {

@@ -53,8 +53,9 @@ struct Reordering {
     std::set<Guid> overtaken{};
     // With `overtaken`: the series in which the daemon has sent values shortly before.
     std::set<std::uint64_t> replayed{};
-    bool has_false_disposes{false};  // one of `overtaken` was taken for ended, and is back
-    bool may_be_rejected{false};     // any value from the daemon; see FormerOwners
+    // The daemon has sent disposes that may have followed the values of `overtaken`.
+    bool has_false_disposes{false};
+    bool may_be_rejected{false};  // any value from the daemon; see FormerOwners
     Arrival unknown_after{store::max_arrival};
     Arrival unknown_through{store::max_arrival};  // see Covered::unordered_through
     // The `unknown_after` that stands for `sent` and `overtaken` after a restart of the daemon.
