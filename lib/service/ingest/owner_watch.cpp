@@ -204,7 +204,11 @@ void OwnerWatch::update(ServedGroup& group, Contest& contest, Now now) {
         SourceWriter& source = group.writers.at(guid);
         if (!may_have_claims(group, source)) continue;
         if (has_expired) lapse(group, source, writer, now);
-        if (lease->is_awaited(now.mono) && may_outrank_another(group, source)) awaited.insert(guid);
+        // Samples that wait for the lease outlast their writer.
+        const bool has_waiting_samples = group.undecided_until != MonoTime::min();
+        if (lease->is_awaited(now.mono) &&
+            (has_waiting_samples || may_outrank_another(group, source)))
+            awaited.insert(guid);
     }
     submit(group, contest, std::move(awaited), now.mono);
 }

@@ -94,10 +94,16 @@ bool SampleOrder::yields_to(const ServedGroup& group,
            writer.first_samples.is_in_same_boot(std::max(other.appeared, group.opened));
 }
 
+// A verified clock ranks the sample among other hosts' values, but only beyond the tolerance. The
+// writers of one host share their clock exactly.
 std::vector<SampleId> SampleOrder::rivals_of(const ServedGroup& group,
-                                             const SourceWriter& source) const {
+                                             const SourceWriter& source,
+                                             bool is_verified) const {
     std::vector<SampleId> rivals;
     for (const auto& [guid, other] : group.writers) {
+        if (is_verified &&
+            (source.location.is_local || !share_host(source.location, other.location)))
+            continue;
         if (yields_to(group, source, other))
             rivals.push_back({other.source, other.first_samples.first_number()});
     }
@@ -162,14 +168,14 @@ SampleOrder::Rank SampleOrder::rank(ServedGroup& group,
     Rank order{clock_error(group, source, sample, now.mono)};
     const bool is_verified = order.clock_error != infinite_duration;
     const bool is_backlog = is_own && source.first_samples.is_catching_up();
-    const bool is_unverified_backlog = is_backlog && !is_verified;
     if (is_backlog)
         note_overtaken(group,
                        source,
                        sample.meta.source_timestamp,
                        is_verified ? std::optional(sample.received) : std::nullopt);
-    if (is_unverified_backlog) order.rivals = rivals_of(group, source);
-    if (is_unverified_backlog && rank_as_copy(group, source, sample.number)) order.clock_error = {};
+    if (is_backlog) order.rivals = rivals_of(group, source, is_verified);
+    if (is_backlog && !is_verified && rank_as_copy(group, source, sample.number))
+        order.clock_error = {};
     // A writer with the client header goes on when another daemon has stored its sample, so the
     // next writer's value may overtake that sample here.
     if (is_own && written < group.last_written && group.last_written <= now.wall &&

@@ -39,7 +39,8 @@ class SampleOrder {
                                        MonoTime now);
     // The live writers that may outdate the last sample of the writer's backlog.
     [[nodiscard]] std::vector<SampleId> rivals_of(const ServedGroup& group,
-                                                  const SourceWriter& source) const;
+                                                  const SourceWriter& source,
+                                                  bool is_verified) const;
     // Whether `other`, of any group of the topic, is such a writer.
     [[nodiscard]] bool yields_to(const ServedGroup& group,
                                  const SourceWriter& writer,

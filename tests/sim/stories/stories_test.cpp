@@ -271,6 +271,13 @@ TEST_CASE("stories: races that few seeds have") {
         900681,  // a reader starts just after the crash of a writer with autodispose
         910248,  // a new primary's samples arrive as copies beside a live standby
     });
+    check_stories(
+        {
+            920794,  // a backlog is older than a value from its host by less than the clock
+                     // tolerance
+            922363,  // a standby exits while its samples wait for the lease of a crashed owner
+        },
+        true);
 }
 
 }  // namespace stories_test
