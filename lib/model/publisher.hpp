@@ -117,7 +117,7 @@ struct Publisher {
     bool is_displaced{false};
     // Another daemon has sent samples up to this number, so their arrival does not order them.
     SequenceNumber copied_through{0};
-    Overtaken overtaken{};  // its last backlog that was, or the samples that have changed groups
+    Overtaken overtaken{};  // the last late backlog, or the samples that have changed groups
 
     [[nodiscard]] bool is_live() const { return end == End::none; }
     [[nodiscard]] WriterClock clock() const {

@@ -101,7 +101,6 @@ struct SourceWriter {
         first_arrival = arrival;
         state_since = received;
     }
-    // Makes the sample's number known.
     // Of a writer that only another daemon has discovered: its OWNERSHIP_STRENGTH. Not stored.
     std::optional<std::int32_t> copied_strength{};
     [[nodiscard]] std::optional<std::int32_t> known_strength() const {
@@ -110,6 +109,7 @@ struct SourceWriter {
     // The last sample that was stored or has lost, also if it is no longer retained.
     SampleIndex::Entry last_seen{};
     Arrival restarted_after{0};  // see KnownWriter
+    // Makes the sample's number known.
     void note_number(const SampleIndex::Entry& sample) {
         known.insert(sample.number);
         if (sample.number <= last_seen.number && sample.arrival > last_seen.arrival &&
