@@ -386,6 +386,31 @@ TEST_CASE("replication: a restarted daemon answers beside a standby that has onl
     CHECK(world.run_until([&] { return world.is_answered(listener); }, 10s));
 }
 
+TEST_CASE("replication: a dispose with only a key hash is copied without a value") {
+    Servers world;
+    world.config.default_contract = {};
+    world.applications_describe_types = false;
+    world.start_daemon(0);
+    Application& talker = world.start_application(vendor::eprosima);
+    ModelWriter& writer =
+        world.matched_writer(talker, {.depth = 1, .keyed = true, .applies_depth = true});
+    world.change(talker, writer, {1});
+    world.run(1s);
+    world.change(talker, writer, {1, Lifecycle::dispose});
+    world.run(1s);
+    world.end_application(talker, Ending::farewell);
+    world.start_daemon(1);
+    world.sync();
+    for (const std::size_t which : {0U, 1U}) {
+        CAPTURE(which);
+        const auto samples = world.daemon(which).retained().at(0);
+        REQUIRE(samples.size() == 2);
+        CHECK(samples[0].lifecycle == Lifecycle::data);
+        CHECK(samples[1].lifecycle == Lifecycle::dispose);
+        CHECK(samples[1].payload_size == 0);
+    }
+}
+
 TEST_CASE("replication: a Fast DDS reader is answered after the last repeat of a dispose") {
     const EndpointChoice table{.depth = 1, .keyed = true, .applies_depth = true};
     EndpointChoice other = table;

@@ -62,6 +62,7 @@ std::optional<KeyHash> key_hash_of(const store::ReadSample& sample,
 bool shape_operation(const store::ReadSample& sample,
                      const ServedGroup& group,
                      VendorId vendor,
+                     SampleForm form,
                      rtps::ReplaySample& replay) {
     using discovery::DisposeForm;
     if (sample.meta.payload_kind == PayloadKind::data) return true;
@@ -82,6 +83,8 @@ bool shape_operation(const store::ReadSample& sample,
         replay.bytes = std::move(own);
         return true;
     }
+    // Another daemon has the values with their hashes too, and would store a payload as a value.
+    if (form.is_to_daemon && !group.types.key_plan) return true;
     // Else another payload of the instance: the one form that asks for no knowledge of the key.
     replay.payload_kind = sample.sibling_kind;
     replay.payload = sample.sibling;
@@ -120,7 +123,7 @@ rtps::ReplaySample to_replay(const store::ReadSample& sample,
     if (sample.meta.coherent_set)
         replay.coherent_set = SampleId{sample.meta.id.writer, *sample.meta.coherent_set};
     if (sample.meta.lifecycle != Lifecycle::data &&
-        !shape_operation(sample, group, vendor, replay)) {
+        !shape_operation(sample, group, vendor, form, replay)) {
         replay.available = false;
         return replay;
     }
