@@ -191,7 +191,11 @@ void OwnerWatch::update(ServedGroup& group, Contest& contest, Now now) {
         awaited.insert(unknown_guid);
         due_ = std::min(due_, contest.search_until);
     }
+    const bool has_waiting_samples = group.undecided_until != MonoTime::min();
     for (auto& [guid, writer] : contest.writers) {
+        SourceWriter& source = group.writers.at(guid);
+        writer.has_rival =
+            (writer.has_rival && has_waiting_samples) || may_outrank_another(group, source);
         if (writer.backlog) {
             awaited.insert(guid);
             due_ = std::min(due_, writer.backlog->timeout);
@@ -201,14 +205,9 @@ void OwnerWatch::update(ServedGroup& group, Contest& contest, Now now) {
         if (!lease) continue;
         const bool has_expired = lease->update(participant_.liveliness().of(guid), now.mono);
         due_ = std::min(due_, lease->next_deadline());
-        SourceWriter& source = group.writers.at(guid);
         if (!may_have_claims(group, source)) continue;
         if (has_expired) lapse(group, source, writer, now);
-        // Samples that wait for the lease outlast their writer.
-        const bool has_waiting_samples = group.undecided_until != MonoTime::min();
-        if (lease->is_awaited(now.mono) &&
-            (has_waiting_samples || may_outrank_another(group, source)))
-            awaited.insert(guid);
+        if (lease->is_awaited(now.mono) && writer.has_rival) awaited.insert(guid);
     }
     submit(group, contest, std::move(awaited), now.mono);
 }

@@ -62,6 +62,8 @@ class OwnerWatch {
         std::optional<OwnerLease> lease;
         std::optional<Backlog> backlog;
         WallTime seen_alive{};  // its discovery, which proves AUTOMATIC liveliness
+        // The writer may outrank another one, or one that has ended while samples are waiting.
+        bool has_rival{false};
     };
     struct Contest {
         std::map<Guid, Writer> writers;
