@@ -139,10 +139,10 @@ class World {
     // Until `done`; false when simulated time was up before.
     [[nodiscard]] bool run_until(const std::function<bool()>& done, Duration limit);
     [[nodiscard]] Now now() const { return now_; }
-    // Everything of the writer is with the daemon.
     // `watch` is called after each step, and must not change an application. So only the
     // applications that are due or have input get a turn, which is faster.
     void run_watching(const std::function<void()>& watch, Duration duration);
+    // Everything of the writer is with the daemon.
     [[nodiscard]] bool run_until_kept(const ModelWriter& writer, Duration limit = 30s);
 
     // --- the network
