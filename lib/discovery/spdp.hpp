@@ -152,6 +152,11 @@ struct RemoteParticipant {
     bool is_listed{false};  // by a discovery server that answers
     // It has sent to an earlier run of the daemon under the present identity.
     bool knew_earlier_run{false};
+    // It has sent its announcement to us by name, as it does to a participant that is new to it.
+    bool has_greeted{false};
+    // The last time for which it was not heard for over a second.
+    MonoTime silent_since{MonoTime::min()};
+    MonoTime silent_until{MonoTime::min()};
     Admission admission{Admission::unauthenticated};
     // The participant is a client of a discovery server.
     [[nodiscard]] bool is_client() const { return !sighting.servers.empty(); }

@@ -207,6 +207,20 @@ class ReaderJudge {
                model_.record_of_writer(operation).life.to < met + 1s;
     }
 
+    // The operation is lost in an outage that is too short to see, and its writer exits before it
+    // need have discovered the reader. The daemon then has to serve in its place.
+    [[nodiscard]] bool ends_in_discovery_unheard(std::size_t operation) const {
+        const WriterRecord& writer = model_.record_of_writer(operation);
+        const Time written = model_.written(operation);
+        const auto hides = [&](const Period& down) {
+            return down.overlaps({written, written}) &&
+                   down.to < std::min(down.from + 150ms, writer.life.to);
+        };
+        return !writer.has_crashed &&
+               writer.life.to < std::max(record_.started, writer.life.from) + 4s &&
+               std::ranges::any_of(model_.outcome.link_down, hides);
+    }
+
     // The daemon's writer is weaker than every other.
     bool passes_ownership(const Sample& sample, State& state) const {
         if (!topic_.is_exclusive || record_.disposed) return true;
@@ -372,8 +386,11 @@ class ReaderJudge {
                 cause = Cause::in_flight;
             if (is_unregistered_later(newer)) cause = Cause::unregistered_unseen;
             if (announces_log()) cause = Cause::log_behind_live;
-            if (noticed == never && (is_new_to_daemon(newer) || topic_.depth == keep_all))
+            if (noticed == never && (is_new_to_daemon(newer) || topic_.depth == keep_all ||
+                                     ends_in_discovery_unheard(newer)))
                 cause = Cause::ended_unheard;
+        } else if (model_.may_be_lost_waiting(newer) && is_new_to_daemon(newer)) {
+            cause = Cause::ended_unheard;
         } else if (model_.may_seem_replaced(newer)) {
             cause = Cause::received_in_that_order;
         } else if (may_seem_out_of_reach(newer)) {

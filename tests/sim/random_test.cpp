@@ -493,11 +493,28 @@ class Schedule {
                    (!cut.healed || begin - *cut.healed < time_to_meet_again);
         });
     }
+    // Such a writer sends a restarted daemon no HEARTBEAT before its next sample, so the daemon
+    // cannot know what it holds for the reader.
+    [[nodiscard]] bool is_silent_since_restart(const AppReader& reader,
+                                               const Talker& talker) const {
+        const VendorId vendor = talker.application->vendor();
+        const auto hides_history = [&](MonoTime start) {
+            const auto shows_history = [&](const auto& written) {
+                return start < written.second && written.second < std::max(start, reader.created);
+            };
+            return talker.started < start && !decided_before(reader, start) &&
+                   std::ranges::none_of(talker.writer->written(), shows_history);
+        };
+        return (vendor == dust_dds || vendor == rust_dds) &&
+               std::ranges::any_of(starts_, hides_history);
+    }
     // Then that writer's samples may come twice; at readers of one Cyclone DDS process, where what
     // is sent to one reaches the others, also those of others, and to readers that come while
     // another one's window is not over.
     [[nodiscard]] bool duplicates_allowed(const Listener& listener, const Talker& talker) const {
-        if (in_window(*listener.reader, talker)) return true;
+        if (in_window(*listener.reader, talker) ||
+            is_silent_since_restart(*listener.reader, talker))
+            return true;
         // Writers that live meet it anew, and send it their history again.
         if (std::ranges::any_of(cuts_, [&](const Cut& cut) {
                 return cut.from_everybody && cut.application == listener.application;

@@ -114,7 +114,13 @@ void SourceTable::on_group_opened(ServedGroup& group, const store::OpenedGroup& 
                 publisher.origin = Publisher::Origin::lost;
             if (publisher.is_live() && !may_live) publisher.end = Publisher::End::unknown;
         });
-        lives_.at(source).topic = group.meta.key.topic;
+        PublisherLife& life = lives_.at(source);
+        life.topic = group.meta.key.topic;
+        // An exit that the store lacks has waited behind samples, and these may be lost with it.
+        if (group.returning.contains(source) && life.publisher.end == Publisher::End::exit &&
+            group.meta.key.ownership == OwnershipKind::exclusive &&
+            !life.publisher.is_of_earlier_boot)
+            life.was_live_before_start = true;
     }
     changes_.topics.insert(group.meta.key.topic);
 }

@@ -30,6 +30,9 @@ struct Timing {
     static constexpr Duration first_acknowledgement = Milliseconds{300};
     // For a participant to answer a probe. Duplicates; random_test.
     static constexpr Duration probe_answer = Milliseconds{50};
+    // For a probe and its answer to cross a slow link, which may fail behind them. Loss; the
+    // scenario outage-begins-behind-an-answer.
+    static constexpr Duration round_trip = Milliseconds{100};
     // For any answer, before a participant counts as unreachable. Also the longest time from a
     // write to the probe of its readers. Duplicates; no_harm_test.
     static constexpr Duration unreachable = Milliseconds{800};

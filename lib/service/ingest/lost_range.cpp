@@ -21,7 +21,8 @@ std::optional<Loss> loss_of(const GroupMeta& group,
               .last = last};
     const bool may_be_replaced =
         data.qos.history.kind == HistoryKind::keep_last && last < skipped.announced_last;
-    const bool was_matched = writer.is_resumed || skipped.first_sent.value_or(next(last)) <= first;
+    const bool was_matched = (writer.is_resumed && !skipped.may_be_new_match) ||
+                             skipped.first_sent.value_or(next(last)) <= first;
     if (is_start && discovery::forgets_acknowledged(data.vendor, data.qos.durability) &&
         !(may_be_replaced && was_matched)) {
         loss.cause = Loss::Cause::before_match;

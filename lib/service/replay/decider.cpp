@@ -2,6 +2,7 @@
 
 #include "discovery/peer_facts.hpp"
 #include "service/replay/late_reader.hpp"
+#include "service/rules/observed_groups.hpp"
 #include "service/rules/topic_kind.hpp"
 
 #include <algorithm>
@@ -44,6 +45,7 @@ bool expect_announced(const LateReader& reader,
 std::vector<OrderedValue> missed_values(const ReaderScope& scope) {
     const LateReader& reader = scope.reader;
     std::vector<OrderedValue> values;
+    if (supplements_log(scope)) return values;
     const MonoTime since = std::min(reader.overwritable_since(), reader.request.sibling_since);
     for (const ServedGroup* group : scope.competing_groups()) {
         for (const auto& [last, noticed, location] : group->missed.all()) {
@@ -83,7 +85,7 @@ class DurabilityDecider final : public Decider {
     bool has_windows() const override { return true; }
     std::optional<Outage> outage(const Reachability::Answer& answer) const override {
         if (answer.silence == Reachability::Silence::none) return std::nullopt;
-        return Outage{answer.silent_since.value(), answer.silence};
+        return Outage{answer.silent_since.value() - Timing::round_trip, answer.silence};
     }
     Duration repair_time() const override { return Timing::periodic_repair; }
     bool expect_history(const ReaderScope& scope,
@@ -163,6 +165,13 @@ const Decider& decider_for(const ServedGroup& group, const LateReader& reader) {
 
 const Decider& ReaderScope::decider() const {
     return decider_for(group, reader);
+}
+
+bool supplements_log(const ReaderScope& scope) {
+    const auto is_log = [&](const ServedGroup* group) {
+        return scope.decider().ordering(*group, scope.reader).kind == OrderingRule::Kind::log;
+    };
+    return is_observed(scope.group) && std::ranges::any_of(scope.competing_groups(), is_log);
 }
 
 bool newest_value_wins(const ServedGroup& group) {

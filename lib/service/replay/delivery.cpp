@@ -177,7 +177,7 @@ void Delivery::recognize_by_other_groups(LateReader& reader) const {
     for (const ServedGroup* group : facts_.competing_groups(group_, reader)) {
         const Covered* const known =
             progress_.find({group->replay.guid.entity, key_.process}, reader.data.guid);
-        if (known == nullptr || known->is_there() || known->until == 0) continue;
+        if (known == nullptr || known->is_there()) continue;
         reader.was_cut_off = true;
         reader.request.left_at = std::min(reader.request.left_at, known->in_doubt_after());
     }
@@ -314,7 +314,7 @@ bool Delivery::is_unable(const LateReader& reader) const {
 void Delivery::on_delivered(const Guid& reader, MonoTime now) {
     LateReader& late = readers_.at(reader);
     if (late.state != State::sending) return;
-    progress_.of(key_, reader).miss_only(late.tail());
+    progress_.of(key_, reader).miss_only(late.unsent());
     if (!late.is_open()) enter(late, State::done, "the reader has acknowledged everything");
     record_doubts(late, now);
     progress_.save(key_);
@@ -337,7 +337,7 @@ void Delivery::on_host_answered(const Guid& reader, MonoTime now) {
 
 void Delivery::note_progress(const LateReader& reader) {
     if (reader.state != State::monitoring && reader.state != State::sending) return;
-    ArrivalSet left = reader.tail();
+    ArrivalSet left = reader.unsent();
     if (reader.state == State::sending)
         left.add(ArrivalSet(facts_.replay_writer(group_).unacknowledged(reader.data.guid)));
     progress_.of(key_, reader.data.guid).miss_only(std::move(left));
@@ -370,6 +370,9 @@ void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
     progress_.of(key_, reader).unconfirmed.erase(reader);  // this run has seen the outage itself
     progress_.of(key_, reader).cut_off_writers =
         late.settling.cut_off_writers(scope(late, last_heard));
+    // The reader has left again before the round for its last absence.
+    if (late.request.left_at != store::max_arrival)
+        progress_.of(key_, reader).lacked_through = late.request.left_at;
     // Writers had no time to repair the last samples. The record has the open windows.
     const Arrival last = progress_.arrival_at(last_heard);
     if (!group_.policy.is_cover())
@@ -417,6 +420,18 @@ void Delivery::on_writer_ended(const EndedWriter& ended, MonoTime now) {
             ended.source, facts_.writer_state(group_, ended.source, reader).autodisposed_at);
         if (reader.round.writer(ended.source).may_dispose()) reader.may_get_dispose = true;
     }
+}
+
+bool Delivery::on_writer_silence(const SourceWriter& writer,
+                                 const WriterSilence& silence,
+                                 MonoTime now) {
+    bool has_opened = false;
+    for (auto& [guid, reader] : readers_) {
+        if (reader.wants_history() && silence.may_have_outlasted(reader.lease) &&
+            reader.settling.on_writer_cut_off(scope(reader, now), writer, silence))
+            has_opened = true;
+    }
+    return has_opened;
 }
 
 void Delivery::on_writer_unconfined(const Guid& source, MonoTime now) {

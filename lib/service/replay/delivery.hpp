@@ -59,6 +59,8 @@ class Delivery {
     void on_writer_answered(const SourceWriter& writer, SequenceRange held, MonoTime now);
     // The caller probes the readers, and on_reader_answered() follows.
     void on_writer_ended(const EndedWriter& ended, MonoTime now);
+    // True: a window has opened.
+    bool on_writer_silence(const SourceWriter& writer, const WriterSilence& silence, MonoTime now);
     // The source had seemed confined to this host, and its samples are now for other hosts too.
     void on_writer_unconfined(const Guid& source, MonoTime now);
     // `superseded` of the samples in the reader's window were dropped for the live one.

@@ -28,11 +28,12 @@ std::string summary_of(const Decision& decision) {
 }
 
 // An outage could prevent a later repeat. But an early one must not overtake the older samples that
-// its live writer still has to send.
+// its live writer still has to send. A writer on the reader's host is faster than the daemon.
 bool repeats_before_outage(const LateReader& reader) {
     return !reader.location.is_on_this_machine() &&
            std::ranges::all_of(reader.settling.pairs(), [](const auto& entry) {
-               return entry.second.held().last <= entry.second.held().first;
+               const Pair& pair = entry.second;
+               return pair.held().last <= pair.held().first || !pair.traits.crosses_link;
            });
 }
 
@@ -96,6 +97,9 @@ MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
             reader.settling.on_promise_broken(source, arrivals.first() - 1);
         return sender == nullptr || has_restarted || sender->has_served() || gives_way;
     });
+    // A repeat is more urgent than the deferred operations.
+    if (gives_way && !doubts.order.sent.empty())
+        reader.deferred.add(std::exchange(decision.deferred, {}));
     const bool decides_again = reader.state == State::monitoring && !reader.orphaned.empty();
     if (!decision.promised.empty() && !decides_again) return MonoTime::max();
     // Deferred operations must follow their values, which may come with a periodic HEARTBEAT.
@@ -144,7 +148,9 @@ void Delivery::reopen(LateReader& reader, MonoTime now) {
         !doubts.order.empty() &&
         std::ranges::none_of(facts_.competing_groups(group_, reader), is_sending);
     const bool is_requested = reader.has_request(RequestProgress::Phase::open);
-    if (!is_released && !is_requested && doubts.lacks.empty() && !checks_order) return;
+    const bool has_deferred = !reader.deferred.empty() && doubts.empty();
+    if (!is_released && !is_requested && doubts.lacks.empty() && !checks_order && !has_deferred)
+        return;
     if (decider_for(group_, reader).has_windows() && is_sibling_in_round(reader, readers_)) return;
     progress_.of(key_, guid).come(0);
     std::string_view reason = doubts.lacks.empty() ? resend_after_reordering : doubts.reason;
@@ -324,6 +330,9 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
             is_settled ? MonoTime::max() : after(now.mono, Timing::endpoint_discovery));
     }
     reader.withheld.merge(decision.withheld);
+    for (const auto& [source, samples] : decision.kept_back) {
+        if (decider_for(group_, reader).has_windows()) reader.settling.keep_back(source, samples);
+    }
     const bool is_large = decision.promised_octets > small_history;
     for (const auto& [source, arrivals] : decision.promised)
         reader.settling.rely_on(scope(reader, now.mono), source, arrivals.first(), is_large);
@@ -355,6 +364,11 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
         decision.owed.empty() && reader.request.is_resend_only ? State::done : State::decided;
     // A HEARTBEAT would end the reader's history, so none is sent while it may be empty.
     if (decision.owed.empty() && reader.is_open()) next = State::monitoring;
+    if (const ArrivalSet judged = std::exchange(reader.deferred, {});
+        next == State::done && !judged.empty()) {
+        Covered& progress = progress_.of(key_, reader.data.guid);
+        progress.miss_only(progress.missing.without(judged));
+    }
     enter(reader, next, summary_of(decision));
 }
 
@@ -392,9 +406,9 @@ void Delivery::give_numbers() {
     for (LateReader* reader : readers_in(State::decided)) {
         rtps::ReplayShare& share = prepare.shares.emplace_back();
         share.reader = reader->data.guid;
-        ArrivalSet missing = reader->tail();
+        ArrivalSet missing = reader->unsent();
         share.owed = reader->decision.owed.ranges();
-        share.open = missing.ranges();
+        share.open = reader->tail().ranges();
         share.largest_payload = reader->decision.largest_payload;
         share.ends_sets = reader->data.qos.presentation.coherent_access &&
                           !discovery::peer_facts(reader->data.vendor).ignores_coherent_sets;

@@ -104,6 +104,7 @@ WriterState recorded_state(const ServedGroup& group,
     state.is_observed = is_observed(group);
     state.clock = publisher.clock();
     state.overtaken = publisher.overtaken;
+    state.endpoint = publisher.endpoint;
     state.restarted_after = publisher.restarted_after;
     if (publisher.origin == Publisher::Origin::discovered && !publisher.location.host.empty())
         state.host = std::hash<std::string>{}(publisher.location.host);
@@ -161,6 +162,7 @@ LateReader DomainFacts::describe(const ServedGroup& group,
     late.present_since = now.mono - Timing::probe_answer;
     if (late.created < started_) late.created_before = started_;
     if (const discovery::RemoteParticipant* owner = spdp.find(prefix)) {
+        late.lease = to_duration(owner->data.lease);
         late.knew_earlier_run = owner->knew_earlier_run;
         late.ignores_vendor_policies =
             reader.disable_positive_acks && discovery::is_fastdds_3(owner->data);
@@ -335,11 +337,11 @@ WriterEvidence DomainFacts::evidence(const Guid& writer,
     // A writer that wrote before the daemon found it is no new process but one whose link is back,
     // so the reader finds it only by a periodic announcement.
     const bool has_skipped = status->received.value > static_cast<std::int64_t>(status->samples);
-    const bool has_backlog =
+    known.has_backlog =
         source.appeared > reader.appeared &&
         (!source.location.is_local || !reader.location.is_local) &&
         (has_skipped || after(source.first_written, Timing::endpoint_discovery) < source.appeared);
-    known.is_responsive = known.is_responsive && !has_backlog;
+    known.is_responsive = known.is_responsive && !known.has_backlog;
     // Without a HEARTBEAT, as after a restart, the writer is taken to hold only its last sample.
     const SequenceNumber first = status->heartbeat_seen
                                      ? first_held(source, *status)
@@ -408,8 +410,7 @@ bool DomainFacts::may_have_met_unseen(const PublisherLife& life, const LateReade
         return true;
     // When all leases of the reader's host expired, only the link may have been down.
     MonoTime returned = from_.reachability.returned(reader.location.host);
-    if (reader.entry == LateReader::Entry::returned && life.ended == MonoTime::min())
-        returned = reader.appeared;
+    if (reader.was_cut_off && life.ended == MonoTime::min()) returned = reader.appeared;
     const Publisher& publisher = life.publisher;
     if (publisher.is_live() || publisher.end == Publisher::End::exit || reader.location.is_local ||
         !discovery::have_same_host(publisher.location, reader.location) ||

@@ -4,7 +4,6 @@
 #include "service/replay/decider.hpp"
 #include "service/replay/late_reader.hpp"
 #include "service/replay/writer_history.hpp"
-#include "service/rules/observed_groups.hpp"
 #include "service/rules/topic_kind.hpp"
 
 #include <algorithm>
@@ -25,20 +24,12 @@ std::optional<MonoTime> last_unheard_end(const ReaderScope& scope) {
     return after(last, Timing::endpoint_discovery);
 }
 
-// Whether the reader keeps every sample of a kept group of the topic.
-bool reads_log(const ReaderScope& scope) {
-    return std::ranges::any_of(scope.competing_groups(), [&](const ServedGroup* group) {
-        return scope.decider().ordering(*group, scope.reader).kind == OrderingRule::Kind::log;
-    });
-}
-
 // Which values a writer may have replaced at the reader, in an outage that it has not outlived.
 void add_unheard(const ReaderScope& scope, RoundInput& input) {
     const LateReader& reader = scope.reader;
     const bool is_keep_last = scope.group.meta.contract.history == ContractHistory::keep_last;
     if (has_frames(scope.group) || discovery::ignores_older_values(reader.data) ||
-        !(is_keep_last || reader.rule.drops_older()) ||
-        (is_observed(scope.group) && reads_log(scope)))
+        !(is_keep_last || reader.rule.drops_older()) || supplements_log(scope))
         return;
     std::optional<MonoTime> until = last_unheard_end(scope);
     MonoTime link_returned = reader.settling.unheard().link_returned();

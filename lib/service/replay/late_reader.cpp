@@ -29,6 +29,12 @@ ArrivalSet LateReader::tail() const {
     return open;
 }
 
+ArrivalSet LateReader::unsent() const {
+    ArrivalSet rest = tail();
+    rest.add(deferred);
+    return rest;
+}
+
 void LateReader::note_superseded(std::size_t count) {
     decision.counts[static_cast<std::size_t>(Verdict::superseded)] += count;
     std::uint64_t& owed = decision.counts[static_cast<std::size_t>(Verdict::owed)];

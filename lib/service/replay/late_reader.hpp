@@ -59,9 +59,10 @@ struct LateReader {
     std::optional<RequestProgress> asked;     // the last request for the whole history
     Entry entry{Entry::late};
     MonoTime appeared{};
-    MonoTime created{};           // by the timestamp of its announcement
-    MonoTime present_since{};     // from when it may have received the samples of live writers
-    bool precedes_daemon{false};  // it may have been there before the daemon started
+    MonoTime created{};        // by the timestamp of its announcement
+    MonoTime present_since{};  // from when it may have received the samples of live writers
+    Duration lease{infinite_duration};  // of its participant
+    bool precedes_daemon{false};        // it may have been there before the daemon started
     // The daemon's start, if the reader was created earlier. Else min().
     MonoTime created_before{MonoTime::min()};
     bool knew_earlier_run{false};         // under the daemon's present identity
@@ -92,6 +93,7 @@ struct LateReader {
     Round round;  // empty until the search begins, and once the reader is done
     Decision decision;
     ArrivalSet orphaned;               // of decision.promised, what ended writers left
+    ArrivalSet deferred;               // of decision.deferred, what is left to the next round
     std::map<Guid, Arrival> withheld;  // see Decision::withheld; over all decisions
     bool has_decided{false};
     bool may_get_dispose{false};  // see Round::is_write_dispose()
@@ -127,6 +129,8 @@ struct LateReader {
     }
     // The part of the history that may still have to be sent.
     [[nodiscard]] ArrivalSet tail() const;
+    // The same, together with what is left to the next round.
+    [[nodiscard]] ArrivalSet unsent() const;
     // So many owed samples were outdated before they were sent.
     void note_superseded(std::size_t count);
 };

@@ -107,9 +107,9 @@ bool Pair::step(const WriterEvidence& known, const Timing& timing, MonoTime now,
     }
     if (!is_active()) return false;
     // A writer without a history still sends what it holds for lack of an acknowledgement.
-    if (!traits.serves_history && !window_.is_writer_new &&
-        (known.missed > window_.since || !held_.empty()))
-        window_.competes = true;
+    const bool sends_unacknowledged = !traits.serves_history && !window_.is_writer_new &&
+                                      (known.missed > window_.since || !held_.empty());
+    window_.competes = window_.competes || sends_unacknowledged || known.has_backlog;
     // A writer of any depth drops the instances that it unregisters.
     window_.may_drop =
         window_.may_drop || (!window_.is_outage && known.last_unregister > window_.written);

@@ -25,12 +25,28 @@ struct WriterEvidence {
     SequenceNumber last_unregister{};
     bool is_unheard{false};                   // see has_all_samples()
     MonoTime first_written{MonoTime::max()};  // see SourceWriter
+    // The writer was found after the reader, with samples that it had written behind a failed link.
+    bool has_backlog{false};
     // Writer and reader know each other's participant, and both have answered every probe.
     bool is_responsive{false};
     bool is_reader_unreachable{false};
     MonoTime missed{MonoTime::min()};  // when either last left a probe unanswered
     // When the two have discovered each other at the latest, by how long the daemon took for each.
     MonoTime discovered_by{MonoTime::min()};
+};
+
+// A period in which the daemon has not heard a writer on another host.
+struct WriterSilence {
+    MonoTime since{};
+    MonoTime until{};
+    Duration lease{};  // of the writer's participant
+
+    // Whether the writer may have lost a reader with that lease. The daemon would have lost a
+    // writer with no longer a lease too. Cyclone DDS announces itself after four fifths of its
+    // lease.
+    [[nodiscard]] bool may_have_outlasted(Duration reader_lease) const {
+        return reader_lease < lease && until - since > reader_lease - reader_lease / 6;
+    }
 };
 
 struct Window {

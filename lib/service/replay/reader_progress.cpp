@@ -204,6 +204,13 @@ bool ReaderProgress::has_readers(EntityId writer) const {
                                [](const auto& entry) { return !entry.second.readers.empty(); });
 }
 
+bool ReaderProgress::has_cut_off_writers(EntityId writer) const {
+    const auto has_any = [](const auto& reader) { return !reader.second.cut_off_writers.empty(); };
+    return std::ranges::any_of(of_writer(processes_, writer), [&](const auto& entry) {
+        return std::ranges::any_of(entry.second.readers, has_any);
+    });
+}
+
 void ReaderProgress::forget_writer(EntityId writer) {
     while (!of_writer(processes_, writer).empty())
         erase(of_writer(processes_, writer).begin()->first);

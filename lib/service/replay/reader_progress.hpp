@@ -84,6 +84,8 @@ class ReaderProgress {
     void copy_writer(EntityId from, EntityId to);
     void forget_numbers(EntityId writer);
     [[nodiscard]] bool has_readers(EntityId writer) const;
+    // Whether a reader is away that may have values of writers that were cut off with it.
+    [[nodiscard]] bool has_cut_off_writers(EntityId writer) const;
     void forget_writer(EntityId writer);
 
   private:

@@ -270,12 +270,28 @@ void Replay::note_unreached(const ServedGroup& group, MonoTime now) {
         [this](const DeliveryKey& key) { return deliveries_.find(key) == nullptr; });
 }
 
+void Replay::note_silent_writers(const ServedGroup& group, MonoTime now) {
+    for (const auto& [guid, writer] : group.writers) {
+        if (writer.location.is_on_this_machine()) continue;
+        const discovery::RemoteParticipant* const owner = participant_.spdp().find(guid.prefix);
+        if (owner == nullptr || owner->is_client() ||
+            now > after(owner->silent_until, Timing::rediscovery))
+            continue;
+        const WriterSilence silence{
+            owner->silent_since, owner->silent_until, to_duration(owner->data.lease)};
+        for (Delivery* delivery : deliveries_.of_group(group)) {
+            if (delivery->on_writer_silence(writer, silence, now)) deliveries_.wake(*delivery);
+        }
+    }
+}
+
 void Replay::tick_probes(Now now) {
     for (const GroupHandle handle : next_probe_.take(now.mono)) {
         const ServedGroup* const group = context_.groups.find(handle);
         if (group != nullptr) note_unreached(*group, now.mono);
         if (group != nullptr && std::exchange(written_.at(handle), false)) {
             probe_readers(*group, now);
+            note_silent_writers(*group, now.mono);
             review_answers(deliveries_, *group);
             next_probe_.set(handle, after(now.mono, Timing::unreachable));
         } else {

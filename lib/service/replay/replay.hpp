@@ -34,6 +34,9 @@ class Replay {
     void on_policy_changed(ServedGroup& group, const ServePolicy& before, Now now);
     // Nothing refers to the group afterwards. The progress of its readers is remembered.
     void withdraw(ServedGroup& group, Now now);
+    // Whether the group, which is empty, shows that readers may have values that the store lacks.
+    // The samples of the topic's other groups must not overwrite those.
+    [[nodiscard]] bool guards_readers(const ServedGroup& group, MonoTime now) const;
     // Tries the readers that limits.matches has refused.
     void retry_refused(Now now);
 
@@ -89,6 +92,8 @@ class Replay {
     void probe_readers(const ServedGroup& group, Now now);
     // The group has new samples, which the readers that are not found since the start may lack.
     void note_unreached(const ServedGroup& group, MonoTime now);
+    // The group has new samples, from writers that may have been cut off a moment ago.
+    void note_silent_writers(const ServedGroup& group, MonoTime now);
     void tick_probes(Now now);
     void tick_host_polls(MonoTime now);
     void offer_copies();

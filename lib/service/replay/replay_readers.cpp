@@ -33,7 +33,7 @@ void Replay::withdraw(ServedGroup& group, Now now) {
         for (const auto& [guid, reader] : delivery->readers()) {
             matches.push_back({guid, delivery->key()});
             if (reader.state == LateReader::State::sending)
-                unfinished.push_back({delivery->key(), guid, reader.tail()});
+                unfinished.push_back({delivery->key(), guid, reader.unsent()});
         }
     }
     for (const DeliveryTable::Match& one : matches) {
@@ -41,6 +41,16 @@ void Replay::withdraw(ServedGroup& group, Now now) {
         deliveries_.remove(one);
     }
     writers_.withdraw(group.replay.guid.entity, std::move(unfinished), now.mono);
+}
+
+bool Replay::guards_readers(const ServedGroup& group, MonoTime now) const {
+    const EntityId writer = group.replay.guid.entity;
+    if (progress_.has_cut_off_writers(writer)) return true;
+    // A last sample may still follow its writer's goodbye.
+    const bool may_miss =
+        group.unpublished_since && now < after(*group.unpublished_since, Timing::unreachable);
+    return (may_miss || !group.missed.all().empty()) && progress_.has_readers(writer) &&
+           context_.groups.of_topic(group.meta.key.topic).size() > 1;
 }
 
 GuidPrefix Replay::process_of(const GuidPrefix& participant) const {

@@ -22,7 +22,7 @@ class ReplayWriters {
     // Tells applications of a hidden writer. Hiding it again takes retract() and open().
     void show(ServedGroup& group);
 
-    // A reader whose history is on its way. `open`: see LateReader::tail().
+    // A reader whose history is on its way. `open`: see LateReader::unsent().
     struct Unfinished {
         DeliveryKey delivery;
         Guid reader;

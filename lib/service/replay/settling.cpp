@@ -25,6 +25,17 @@ bool can_compete(const ReaderScope& scope, const Guid& source) {
            scope.decider().has_windows();
 }
 
+// `writer` is a source, or the endpoint that has last written under a persistence GUID.
+bool has_written(const ReaderScope& scope, const Guid& writer) {
+    return std::ranges::any_of(scope.competing_groups(), [&](const ServedGroup* group) {
+        const auto is_its_source = [&](const Guid& source) {
+            return scope.facts.writer_state(*group, source, scope.reader).endpoint == writer;
+        };
+        return group->authors.contains(writer) ||
+               std::ranges::any_of(group->authors, is_its_source);
+    });
+}
+
 }  // namespace
 
 // Probes of both participants are the evidence that ends a window early, or extends it.
@@ -45,7 +56,8 @@ void Settling::start(const ReaderScope& scope, const GuidPrefix& process) {
     for (const ServedGroup* group : scope.competing_groups()) {
         const Covered* const record =
             scope.progress.find({group->replay.guid.entity, process}, reader.data.guid);
-        const Covered known = record != nullptr && reader.was_served_before() ? *record : Covered{};
+        const bool is_back = reader.was_served_before() || reader.was_cut_off;
+        const Covered known = record != nullptr && is_back ? *record : Covered{};
         has_record_ = has_record_ || record != nullptr;
         autodisposing_.insert(known.autodisposing.begin(), known.autodisposing.end());
         restore_order(scope, known);
@@ -68,11 +80,7 @@ void Settling::restore_order(const ReaderScope& scope, const Covered& known) {
     for (const Guid& writer : known.cut_off_writers)
         unheard_.suspect(writer);
     for (const auto& [writer, after] : known.unconfirmed) {
-        const auto is_author = [&one = writer](const ServedGroup* group) {
-            return group->authors.contains(one);
-        };
-        if (known.is_there() && writer.entity.is_writer() &&
-            std::ranges::none_of(scope.competing_groups(), is_author))
+        if (known.is_there() && writer.entity.is_writer() && !has_written(scope, writer))
             unheard_.suspect(writer);
     }
     unheard_.on_outage(scope.reader.appeared);
@@ -90,10 +98,9 @@ void Settling::restore(const ReaderScope& scope,
         state.last_heard > group.opened)
         doubts_.add(source, {scope.progress.arrival_at(group.opened)}, resend_after_short_life);
     // The writers of the last run may have sent their histories while the daemon was down.
-    if ((after || state.heard_after == 0) && may_keep_history(group, source)) {
-        doubts_.order.competing.insert(source);
-        unsettled_.insert(source);
-    }
+    const bool competes = (after || state.heard_after == 0) && may_keep_history(group, source);
+    if (competes) doubts_.order.competing.insert(source);
+    if (competes || after) note_unconfirmed(unsettled_, source, after.value_or(store::max_arrival));
 }
 
 // The store does not know these writers, so only the reader's record can tell the next run that one
@@ -125,12 +132,15 @@ Covered::Unconfirmed Settling::unconfirmed(const ReaderScope& scope) const {
         note(source, lack.after);
     for (const Guid& source : doubts_.order.competing)
         note(source, store::max_arrival);
-    // A writer that the daemon has not found again may still send a new reader its history.
+    // A writer that the daemon has not found again may still send a new reader its history. On
+    // another host, it may not have discovered that reader either.
     for (const ServedGroup* group : scope.competing_groups()) {
         for (const Guid& source : group->returning) {
-            if (!scope.reader.was_served_before() &&
-                scope.facts.writer_state(*group, source, scope.reader).is_heard)
-                note(source, store::max_arrival);
+            if (unsettled_.contains(source)) note(source, unsettled_.at(source));
+            if (scope.reader.was_served_before()) continue;
+            const WriterState state = scope.facts.writer_state(*group, source, scope.reader);
+            if (state.is_heard) note(source, store::max_arrival);
+            if (state.host != 0) note(source, scope.progress.arrival_at(group->opened));
         }
     }
     for (const Guid& writer : empty_writers(scope))
@@ -200,6 +210,7 @@ void Settling::on_matched(const ReaderScope& scope, const SourceWriter& writer) 
                          !writer.location.is_local && writer.appeared != MonoTime::min() &&
                          scope.group.authors.contains(writer.source);
     if (is_back) served_ = scope.group.opened;
+    if (scope.group.authors.contains(writer.source)) release_kept_back();
     // The reader may have discovered the writer before the daemon did; see check_backlogs().
     if (is_back || (served_ != MonoTime::min() && writer.samples == 0)) {
         unchecked_.insert(guid);
@@ -209,13 +220,19 @@ void Settling::on_matched(const ReaderScope& scope, const SourceWriter& writer) 
         open_discovery_window(scope, writer);
 }
 
+void Settling::release_kept_back() {
+    for (const auto& [source, lack] : std::exchange(kept_back_.lacks, {}))
+        doubts_.add(source, lack, resend_after_return);
+}
+
 void Settling::open_discovery_window(const ReaderScope& scope, const SourceWriter& writer) {
     Pair& pair = pairs_.at(writer.data.guid);
     Window window = scope.facts.window(writer, scope.reader);
     // The window was open when the daemon's last run ended, and a link may have been down since.
-    if (unsettled_.erase(writer.source) != 0 && window.since == MonoTime::min()) {
+    if (const auto open = unsettled_.extract(writer.source);
+        open && window.since == MonoTime::min()) {
         window.since = scope.now;
-        window.may_drop = false;
+        window.may_drop = window.may_drop && open.mapped() != store::max_arrival;
         window.competes = pair.traits.serves_history;
     }
     if (after(window.since, window.timeout) <= scope.now) return;
@@ -238,7 +255,7 @@ void Settling::on_end(const ReaderScope& scope, const EndedWriter& ended) {
         note_autodispose(scope, pair->second, ended.last_heard);
         pair->second.on_end(ended, doubts_);
         if (ended.has_exited && scope.decider().has_windows()) last_exit_ = scope.now;
-        if (ended.is_unheard) unheard_.on_unheard_end(ended.last_heard);
+        if (ended.is_unheard) unheard_.on_unheard_end(ended.writer, ended.last_heard);
         if (is_beside_remote_reader(scope, pair->second))
             unheard_.suspect(ended.writer, ended.has_exited ? ended.last_heard : MonoTime::max());
     }
@@ -308,6 +325,25 @@ void Settling::open_outage_windows(const ReaderScope& scope, const Outage& outag
             if (outage.is_long() || pair->traits.crosses_link) pair->open(window);
         }
     }
+}
+
+bool Settling::on_writer_cut_off(const ReaderScope& scope,
+                                 const SourceWriter& writer,
+                                 const WriterSilence& silence) {
+    Pair* const pair = pair_with(scope, writer);
+    if (pair == nullptr || pair->window().since >= silence.until ||
+        !scope.decider().has_windows() ||
+        discovery::have_same_host(writer.location, scope.reader.location))
+        return false;
+    pair->open(
+        {.since = silence.until,
+         .if_responsive = Timing::rediscovery,
+         .timeout = Timing::rediscovery,
+         .after = scope.progress.arrival_at(silence.since),
+         .may_drop = !pair->traits.serves_history || keeps_too_little(writer, scope.reader.rule),
+         .competes = true,
+         .is_outage = true});
+    return true;
 }
 
 void Settling::ask_cut_off_writers(const ReaderScope& scope, const Outage& outage) {
@@ -516,7 +552,8 @@ void Settling::step(const ReaderScope& scope) {
     for (auto& [writer, pair] : pairs_) {
         if (pair.is_assumed())
             assumption_ = "a short-lived writer may not have discovered the reader";
-        if (pair.answer() == Pair::Answer::given && !pair.has_ended()) unheard_.on_answer(writer);
+        if (pair.answer() == Pair::Answer::given && !pair.has_ended() && unheard_.on_answer(writer))
+            release_kept_back();
         if (pair.traits.autodisposes && !pair.has_ended() && !autodisposing_.contains(writer))
             note_autodispose(scope, pair, scope.evidence(writer, pair).heard);
         if (!pair.is_active() && pair.answer() != Pair::Answer::pending) continue;
@@ -548,7 +585,8 @@ void Settling::step(const ReaderScope& scope) {
 // Forgets what concerns ended writers and sources without stored samples.
 void Settling::drop_obsolete(const ReaderScope& scope) {
     const std::set<Guid>& authors = scope.group.authors;
-    std::erase_if(doubts_.lacks, [&](const auto& one) { return !authors.contains(one.first); });
+    for (Doubts* const doubts : {&doubts_, &kept_back_})
+        std::erase_if(doubts->lacks, [&](const auto& one) { return !authors.contains(one.first); });
     if (scope.reader.state != LateReader::State::done) return;
     if (!disposers_.empty() && is_settled()) disposers_.clear();
     // The crashed run of a restarted writer stays until its lease ends, or each round would wait

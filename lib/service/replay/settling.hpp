@@ -27,11 +27,17 @@ class Settling {
     void on_matched(const ReaderScope& scope, const SourceWriter& writer);
     void on_answer(const Guid& writer, SequenceRange held, MonoTime now);
     void on_end(const ReaderScope& scope, const EndedWriter& ended);
-    void on_reader_silent(MonoTime since) { silent_since_ = std::min(silent_since_, since); }
+    void on_reader_silent(MonoTime since) {
+        silent_since_ = std::min(silent_since_, since - Timing::round_trip);
+    }
     // False: nothing was waiting for the answer.
     bool on_reader_answered(const ReaderScope& scope, std::optional<Outage> outage);
     // For an outage that the probes have not seen.
     void open_outage_windows(const ReaderScope& scope, const Outage& outage);
+    // The writer may have to discover the reader again. False: that is no news.
+    bool on_writer_cut_off(const ReaderScope& scope,
+                           const SourceWriter& writer,
+                           const WriterSilence& silence);
     // The reader may lack any sample that has arrived after that one.
     void on_absence(const ReaderScope& scope, Arrival after);
     // Another daemon has sent samples of the source, which have arrived after that one.
@@ -75,6 +81,11 @@ class Settling {
     void begin_search(const ReaderScope& scope, std::uint64_t samples_taken);
     // The round leaves the samples from `first` on to the source's writer.
     void rely_on(const ReaderScope& scope, const Guid& source, Arrival first, bool is_large);
+    // The round sends none of these samples, because a writer may have replaced them unheard. They
+    // are in doubt again when a writer returns.
+    void keep_back(const Guid& source, const Lack& samples) {
+        kept_back_.add(source, samples, resend_after_return);
+    }
     void end_round() { round_doubts_ = {}; }
 
     void step(const ReaderScope& scope);
@@ -124,6 +135,7 @@ class Settling {
     void open_discovery_window(const ReaderScope& scope, const SourceWriter& writer);
     void ask_cut_off_writers(const ReaderScope& scope, const Outage& outage);
     void note_autodispose(const ReaderScope& scope, const Pair& pair, MonoTime heard);
+    void release_kept_back();
     void check_backlogs(const ReaderScope& scope);
     void note_short_outage(const ReaderScope& scope, const Outage& outage);
     void take_ended_competitors(const ReaderScope& scope);
@@ -133,6 +145,7 @@ class Settling {
     std::map<Guid, Pair> pairs_;  // by writer; an ended one stays until the end of the round
     Doubts doubts_;
     Doubts round_doubts_;
+    Doubts kept_back_;
     std::map<Guid, Receipt> receipts_;  // by source
     std::string_view assumption_;
     std::vector<DeliveryAction> probes_;
@@ -152,7 +165,8 @@ class Settling {
     // The reader was reachable for the arrivals up to this one. It lags, to spare the disk.
     Arrival reached_{0};
     MonoTime reached_at_{MonoTime::min()};
-    std::set<Guid> unsettled_;  // by the last run, until their writers are found
+    // The windows that the last run has left open, until their writers are found; see Covered.
+    Covered::Unconfirmed unsettled_;
     ShortOutages short_outages_;
     UnheardWriters unheard_;
     FormerOwners former_owners_;

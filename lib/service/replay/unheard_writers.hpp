@@ -30,37 +30,47 @@ class UnheardWriters {
         }
         if (unanswered_.size() > most_writers) unanswered_ = {{Guid{}, end}};
     }
-    void on_answer(const Guid& writer) { unanswered_.erase(writer); }
+    // True: this is the writer's first answer since an outage.
+    bool on_answer(const Guid& writer) {
+        return unanswered_.erase(writer) + ended_.erase(writer) != 0;
+    }
     // A writer on any host has ended before the daemon had caught up with it.
-    void on_unheard_end(MonoTime last_heard) { last_end_ = std::max(last_end_, last_heard); }
-    [[nodiscard]] MonoTime last_unheard_end() const { return last_end_; }
+    void on_unheard_end(const Guid& writer, MonoTime last_heard) {
+        ended_[writer] = last_heard;
+        if (ended_.size() > most_writers) ended_ = {{Guid{}, last_unheard_end()}};
+    }
+    [[nodiscard]] MonoTime last_unheard_end() const { return latest(ended_); }
 
-    // The suspects that have ended without a goodbye.
+    // The suspects that have ended without a goodbye, and the writers that have not answered.
     [[nodiscard]] std::vector<Guid> vanished() const {
         std::vector<Guid> writers;
         for (const auto& [writer, exited] : suspects_) {
             if (exited == MonoTime::max()) writers.push_back(writer);
         }
+        for (const auto& [writer, end] : unanswered_)
+            writers.push_back(writer);
         return writers;
     }
     [[nodiscard]] bool is_unanswered(const Guid& writer) const {
         return unanswered_.contains(writer);
     }
     // The end of the last outage after which a writer has not answered. min(): all have.
-    [[nodiscard]] MonoTime link_returned() const {
+    [[nodiscard]] MonoTime link_returned() const { return latest(unanswered_); }
+
+  private:
+    [[nodiscard]] static MonoTime latest(const std::map<Guid, MonoTime>& times) {
         MonoTime last = MonoTime::min();
-        for (const auto& [writer, end] : unanswered_)
-            last = std::max(last, end);
+        for (const auto& [writer, time] : times)
+            last = std::max(last, time);
         return last;
     }
 
-  private:
     // More writers become one entry, which no answer removes.
     static constexpr std::size_t most_writers = 256;
 
     std::map<Guid, MonoTime> suspects_;
     std::map<Guid, MonoTime> unanswered_;
-    MonoTime last_end_{MonoTime::min()};
+    std::map<Guid, MonoTime> ended_;  // when each was last heard
 };
 
 }  // namespace durability::service

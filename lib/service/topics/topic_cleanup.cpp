@@ -132,7 +132,8 @@ void TopicManager::remove_unneeded(const store::EmptyGroups& empty, Now now) {
     bool is_any_gone = false;
     for (const GroupKey& key : empty.keys) {
         ServedGroup* const group = context_.groups.find(key);
-        if (group != nullptr && (is_needed(*group) || awaits_writer(*group, ingest_.sources())))
+        if (group != nullptr && (is_needed(*group) || awaits_writer(*group, ingest_.sources()) ||
+                                 replay_.guards_readers(*group, now.mono)))
             continue;
         const bool is_vacated = ingest_.moves().take_vacated(key) && group != nullptr;
         // Writers of the previous run may still return. The next sweep lists the group again.

@@ -62,6 +62,18 @@ bool may_be_overwritten(const Group& group, const SourceWriter& writer) {
            writer.retained < static_cast<std::uint64_t>(writer.known.greatest().value);
 }
 
+// The latest source timestamp in the writer's history, which no replaced value exceeds. Invalid:
+// the history is empty, or has a key.
+Timestamp last_written(const Group& group, const SourceWriter& writer) {
+    Timestamp last = invalid_timestamp;
+    if (group.meta.key.keyed) return last;
+    group.histories[writer.history]->index.for_each([&](const SampleIndex::Entry& entry) {
+        if (entry.source_timestamp.valid() && (!last.valid() || entry.source_timestamp > last))
+            last = entry.source_timestamp;
+    });
+    return last;
+}
+
 }  // namespace
 
 WallTime saturating_add(WallTime time, Duration delay) {
@@ -102,7 +114,8 @@ void WriterLifecycle::resume(const ResumeWriter& command, Arrival last_arrival, 
         SourceWriter& writer = group.writers[*index];
         answer.writer = describe(segments_, writer);
         if (command.ticket != 0 && may_be_overwritten(group, writer))
-            writer.replaced.add(instance_number(group.meta.key.keyed, std::nullopt));
+            writer.replaced.add(instance_number(group.meta.key.keyed, std::nullopt),
+                                last_written(group, writer));
         if (command.wants_newest)
             find_newest(segments_, group, *index, command.restarted_after, answer);
     }

@@ -85,7 +85,12 @@ std::size_t fitting(const std::vector<Wanted>& wanted, const ReadSamples& comman
 
 // A dispose may name its instance by the hash alone. Only a value has the tag, which the instance's
 // number depends on, and that value may be in another group of the topic.
-InstanceKey with_tag(const GroupTable& groups, const Group& own, const InstanceKey& key) {
+InstanceKey tagged_key(const GroupTable& groups,
+                       const Group& own,
+                       const SampleIndex& own_index,
+                       SampleIndex::InstanceId instance) {
+    const InstanceKey& key = own_index.instance(instance).key;
+    if (key.tag != 0 || own_index.values_of(instance) != 0) return key;
     for (const Group* group : groups.of_topic(own.meta.key.topic)) {
         for (const auto& history : group->histories) {
             const SampleIndex& index = history->index;
@@ -301,8 +306,7 @@ void SampleReader::add_listed(const Group& group,
     const bool may_be_left =
         group.meta.key.keyed && index.count_of(entry.instance) > index.values_of(entry.instance);
     if (!may_be_left) return;
-    if (key.tag == 0 && index.values_of(entry.instance) == 0)
-        sample.instance = number_of(with_tag(groups_, group, key));
+    sample.instance = number_of(tagged_key(groups_, group, index, entry.instance));
     const auto [known, is_new] = holders.try_emplace(sample.instance);
     if (is_new) known->second = holders_of(segments_, group, samples_of_instance(group, key));
     sample.is_left = entry.arrival <= known->second.left_at[segments_[entry.log].writer];
@@ -346,7 +350,7 @@ void SampleReader::read_frames(Group& group,
                 result.retained = true;
                 result.meta = meta_of(frame, group.writers[segment.writer].guid);
                 if (group.meta.key.keyed && one.entry.instance != SampleIndex::none)
-                    result.meta.key = one.index->instance(one.entry.instance).key;
+                    result.meta.key = tagged_key(groups_, group, *one.index, one.entry.instance);
                 result.received = frame.received;
                 result.payload = frame.payload;
                 continue;

@@ -47,6 +47,9 @@ void add_skipped(const store::ListedSample& sample,
         decision.unordered_after = std::min(decision.unordered_after, sample.arrival - 1);
     if (verdict == Verdict::withheld && input.share(sample.id.writer) == nullptr)
         decision.withheld.try_emplace(sample.id.writer, sample.arrival - 1);
+    if (verdict == Verdict::missed)
+        decision.kept_back.try_emplace(sample.id.writer, Lack{sample.arrival - 1})
+            .first->second.through = sample.id.number;
     if (verdict == Verdict::deferred) decision.deferred.add(arrivals_of(sample));
     if (verdict != Verdict::live_writer) return;
     const Guid& sender = *round.live_sender(sample);

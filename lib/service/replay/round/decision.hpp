@@ -26,6 +26,7 @@ struct Decision {
     std::uint32_t largest_payload{0};  // of `owed` and `promised`
     // The arrival before the first withheld sample of each writer that does not serve the reader.
     std::map<Guid, Arrival> withheld;
+    std::map<Guid, Lack> kept_back;  // by source, the samples with Verdict::missed
     // Only later arrivals can be newer than an owed sample and reach the reader before it.
     Arrival unordered_after{store::max_arrival};
     bool has_history{false};         // more than repeats is owed

@@ -4,14 +4,27 @@
 #include <array>
 
 namespace durability::service {
+namespace {
+
+// Whether the reader may have a newer value than the sample that the store lacks.
+bool may_overwrite_unstored(const store::ListedSample& sample, const Round& round) {
+    const ReaderHistory& reader = round.input().reader;
+    // An unseen end is no proof of a newer value, so it does not stop the reader's first history.
+    const bool is_first_history = reader.misses(sample) && !round.is_doubted(sample) &&
+                                  sample.arrival <= reader.left_at &&
+                                  !round.writer(sample.id.writer).was_beside_reader;
+    return may_overwrite_missed(sample, round) ||
+           (!is_first_history && may_overwrite_unheard(sample, round));
+}
+
+}  // namespace
 
 Verdict judge(const store::ListedSample& sample, const Round& round) {
     const RoundInput& input = round.input();
     const WriterState& writer = round.writer(sample.id.writer);
 
     // 1. Does the reader lack the sample?
-    const bool is_missing = input.reader.misses(sample);
-    if (!is_missing && !round.is_doubted(sample)) return Verdict::covered;
+    if (!input.reader.misses(sample) && !round.is_doubted(sample)) return Verdict::covered;
     if (round.is_second_copy(sample)) return Verdict::covered;
 
     // 2. Would the reader get the sample if its writer were live?
@@ -23,7 +36,7 @@ Verdict judge(const store::ListedSample& sample, const Round& round) {
 
     // 3. Does a live writer send it? The daemon encodes another vendor's operation again.
     if (round.live_sender(sample) != nullptr) {
-        if (round.is_understood(sample) || may_overwrite_missed(sample, round))
+        if (round.is_understood(sample) || may_overwrite_unstored(sample, round))
             return Verdict::live_writer;
         if (!round.follows_dropped_value(sample)) return Verdict::deferred;
     }
@@ -37,13 +50,7 @@ Verdict judge(const store::ListedSample& sample, const Round& round) {
     if (round.is_outdated(sample) || (writer.has_successor && !writer.is_live))
         return Verdict::superseded;
     if (input.gaps.has_unrecorded_writer) return Verdict::unrecorded;
-    if (may_overwrite_missed(sample, round)) return Verdict::missed;
-    // An unseen end is no proof of a newer value, so it does not stop the reader's first history.
-    const bool is_first_history = is_missing && !round.is_doubted(sample) &&
-                                  sample.arrival <= input.reader.left_at &&
-                                  !writer.was_beside_reader;
-    return !is_first_history && may_overwrite_unheard(sample, round) ? Verdict::missed
-                                                                     : Verdict::owed;
+    return may_overwrite_unstored(sample, round) ? Verdict::missed : Verdict::owed;
 }
 
 bool is_only_observed(const store::ListedSample& sample, const Round& round) {

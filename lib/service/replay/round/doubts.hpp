@@ -105,6 +105,8 @@ inline constexpr std::string_view resend_after_outage =
     "the reader was unreachable, and the writer has ended";
 inline constexpr std::string_view resend_after_drop_in_outage =
     "the reader was unreachable, and the writer keeps only its last samples";
+inline constexpr std::string_view resend_after_return =
+    "a writer that might have had a newer value has answered again";
 inline constexpr std::string_view resend_after_restart =
     "the daemon restarted before live writers were certain to have reached the reader";
 inline constexpr std::string_view resend_beside_writer =

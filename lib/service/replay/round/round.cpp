@@ -139,8 +139,11 @@ const Guid* Round::live_sender(const store::ListedSample& sample) const {
     const auto found = input_.shares.find(sample.id.writer);
     if (found == input_.shares.end() || precedes_restart(sample)) return nullptr;
     const WriterShare& share = found->second;
-    // A writer may have dropped an instance that it has unregistered.
-    if (!sample.is_left && is_held(sample, share.history)) return &found->first;
+    // A writer may have dropped an instance that it has unregistered. Its answer does not make up
+    // for a doubt that its end has left.
+    const bool is_given_up =
+        sample.is_left || (writer(sample.id.writer).has_ended && is_doubted(sample));
+    if (!is_given_up && is_held(sample, share.history)) return &found->first;
     const auto relayed = std::ranges::find_if(
         share.relayed, [&](const auto& part) { return part.numbers.contains(sample.id.number); });
     return relayed == share.relayed.end() ? nullptr : &relayed->by;
@@ -172,9 +175,10 @@ bool Round::is_doubted(const store::ListedSample& sample) const {
         (receipt != reader.receipts.end() && receipt->second.covers(sample)))
         return false;
     if (precedes_restart(sample)) return true;
+    if (sample.id.number > lack.through) return false;
     // A writer drops an instance that it unregisters, also in the middle of its range.
-    return sample.id.number <= lack.through &&
-           ((lack.may_have_holes && sample.is_left) || !is_held(sample, lack.held));
+    return lack.may_have_holes ? sample.is_left || !is_held(sample, lack.held)
+                               : !lack.held.contains(sample.id.number);
 }
 
 bool Round::is_second_copy(const store::ListedSample& sample) const {

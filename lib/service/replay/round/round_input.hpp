@@ -71,6 +71,7 @@ struct WriterState {
     MonoTime last_heard{MonoTime::min()};  // min(): not in this run
     Arrival live_through{0};               // the last arrival at that time
     Overtaken overtaken{};
+    Guid endpoint{};  // see Publisher::endpoint
 
     [[nodiscard]] bool is_disposed_by_reader() const {
         return has_ended && disposed_after != store::max_arrival;
