@@ -69,6 +69,11 @@ Buffer HistoryOrder::add(const Guid& source, const MovedSamples& moved) {
     return value;
 }
 
+void HistoryOrder::add_late(const SampleId& id, Arrival arrival, Arrival successor) {
+    if (!ranks_.contains(arrival) && !ranks_.contains(successor))
+        insert(id.writer, {successor - 1, static_cast<Arrival>(id.number.value), arrival});
+}
+
 void HistoryOrder::restore(const Guid& source, ByteView value) {
     for (ByteReader in(value); in.ok() && in.remaining() > 0;) {
         const Rank rank{in.varint(), in.varint(), in.varint()};

@@ -1,6 +1,6 @@
 // The order in which a history is sent. That is the order of arrival numbers, except for samples
-// that were copied to another group with their writer. A copy has a new arrival number, but keeps
-// the place of its original. Pure.
+// that were copied to another group with their writer, or have filled a gap. A copy has a new
+// arrival number, but keeps the place of its original. Pure.
 #pragma once
 
 #include "base/bytes.hpp"
@@ -51,6 +51,8 @@ class HistoryOrder {
     // another sample. A copy overtakes only samples that were both received and written after it,
     // so the newest value stays last, whichever of the two measures has chosen it.
     [[nodiscard]] Buffer add(const Guid& source, const MovedSamples& moved);
+    // The sample has filled a gap, and goes before the next one of its source. This is not stored.
+    void add_late(const SampleId& id, Arrival arrival, Arrival successor);
     void restore(const Guid& source, ByteView value);
     // False: the source had no ranked copies.
     bool forget(const Guid& source);

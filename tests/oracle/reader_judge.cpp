@@ -246,6 +246,27 @@ class ReaderJudge {
 
     [[nodiscard]] Cause why_inverted(const Sample& older, const Sample& newer) const {
         if (older.sender != Sender::daemon) return Cause::sent_by_writer;
+        const Cause cause = why_sent_behind(older, newer);
+        return cause == Cause::none ? why_sent_again(older) : cause;
+    }
+
+    // A history that is sent a second time begins with its oldest sample.
+    [[nodiscard]] Cause why_sent_again(const Sample& copy) const {
+        const auto first = std::ranges::find_if(record_.samples, [&](const Sample& one) {
+            return one.sender == Sender::daemon && rank(one) == rank(copy) && one.at < copy.at;
+        });
+        if (first == record_.samples.end()) return Cause::none;
+        const auto has_outage = [this](Period period) {
+            const auto overlaps = [&](const Period& down) { return down.overlaps(period); };
+            return std::ranges::any_of(model_.outcome.daemon_down, overlaps) ||
+                   std::ranges::any_of(model_.outcome.link_down, overlaps);
+        };
+        if (has_outage({first->at, first->at + 2 * delivery_time})) return Cause::unacknowledged;
+        return model_.has_two_daemons() && has_outage({first->at, first->at + 1s}) ? Cause::failover
+                                                                                   : Cause::none;
+    }
+
+    [[nodiscard]] Cause why_sent_behind(const Sample& older, const Sample& newer) const {
         const Time known = model_.received(newer.operation);
         if (known == never) return Cause::never_received;
         if (topic_.is_exclusive && model_.is_of_owner(newer.operation) != Answer::yes)
@@ -343,7 +364,8 @@ class ReaderJudge {
 
     // Likewise the reader's link failed, and a writer beside the reader may have written unheard.
     [[nodiscard]] bool is_repeat_cut_off(const Sample& older, std::size_t newer) const {
-        const Period repair{older.at, older.at + delivery_time + 4 * model_.scenario.link_delay};
+        const Period repair{older.at - model_.scenario.link_delay,
+                            older.at + delivery_time + 4 * model_.scenario.link_delay};
         const auto begins_then = [&](const Period& down) {
             return repair.overlaps({down.from, down.from});
         };
@@ -497,6 +519,8 @@ class ReaderJudge {
             if (has_rest || !is_due(newer) || !is_owed(rest)) return Cause::never_received;
         }
         if (may_have_live_owner(model_.instance_of(newer), last)) return Cause::live_owner;
+        if (newer != history.back() && model_.may_be_lost_waiting(newer))
+            return Cause::awaited_owner;
         if (states_.at(model_.instance_of(newer)).outranked.contains(newer))
             return Cause::live_owner;
         if (last && last->operation < newer && model_.received(last->operation) == never)
@@ -634,7 +658,7 @@ class ReaderJudge {
         if (!shows_all()) return;
         for (const std::size_t operation : history) {
             if (is_listed(operation) && !has(operation))
-                add(Flaw::hole, why_lacking(operation), operation);
+                add(Flaw::hole, why_lacking(history, operation), operation);
         }
     }
 
@@ -648,6 +672,12 @@ class ReaderJudge {
         return live != history.end() && model_.expires(history.back());
     }
 
+    [[nodiscard]] Cause why_lacking(const History& history, std::size_t operation) const {
+        const Cause cause = why_lacking(operation);
+        const bool is_kept_back = !announces_log() && may_be_evicted_by_expired(history, operation);
+        return cause == Cause::none && is_kept_back ? Cause::missed_newer : cause;
+    }
+
     void judge_depth(const History& history) {
         if (!shows_all()) return;
         int left = reader_.depth == keep_all ? topic_.depth : std::min(topic_.depth, reader_.depth);
@@ -655,9 +685,7 @@ class ReaderJudge {
             if (!model_.is_value(*at)) continue;
             --left;
             if (at == history.rbegin() || !is_listed(*at) || has(*at)) continue;
-            Cause cause = why_lacking(*at);
-            if (cause == Cause::none && may_be_evicted_by_expired(history, *at))
-                cause = Cause::missed_newer;
+            const Cause cause = why_lacking(history, *at);
             // The store evicts in the order of reception.
             const bool is_reordered = model_.is_overtaken(*at) || model_.is_followed_by_older(*at);
             add(Flaw::miss,

@@ -46,7 +46,7 @@ struct Context {
     bool store_blocked{false};
     LimitBook limits{};
     TopicAccess access{};
-    HistoryOrder history_order{};  // written by WriterMoves
+    HistoryOrder history_order{};  // written by WriterMoves, and by searches
     PeerSync* peer_sync{&PeerSync::none()};
 
     void report(Event event, std::string_view subject, Now now) {

@@ -48,6 +48,7 @@ struct SourceWriter {
     bool has_written{false};                  // in this run
     std::uint64_t samples{0};                 // handed to the store in this run
     MonoTime first_written{MonoTime::max()};  // the first of those, at the earliest
+    MonoTime last_stamped{MonoTime::min()};   // the last of those, by its source timestamp
     std::optional<WriterClock> clock;         // by their arrival
     bool is_order_reported{false};            // by OrderUnverified
     bool is_keyless{false};            // it sent samples of which only the type says the instance

@@ -252,6 +252,8 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
         source.first_written = earliest_time(source, sample.meta.source_timestamp, now);
         group.missed.forget(source.source, sample.number);
     }
+    if (const Timestamp written = sample.meta.source_timestamp; written.valid())
+        source.last_stamped = now.mono - (now.wall - to_wall_time(written));
     if (!group.meta.key.keyed && sample.meta.payload_kind == PayloadKind::data &&
         !group.is_outranked(source))
         group.last_value = {source.source,

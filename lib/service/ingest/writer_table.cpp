@@ -209,6 +209,12 @@ void WriterTable::attach(ServedGroup& group, SourceWriter& writer, Now now) {
     parts_.gate.add_writer(guid, writer.appeared);
     review_first_delay(writer);
     const store::WriterQos qos = qos_of(group, writer, group.meta.contract);
+    // A move copies only what the store has.
+    const auto has_its_samples = [&](const ServedGroup* other) {
+        return other != &group && other->authors.contains(writer.source);
+    };
+    if (std::ranges::any_of(context_.groups.of_topic(group.meta.key.topic), has_its_samples))
+        record_delayed(group.meta.key.topic);
     parts_.recorder.submit();
     const std::optional<GroupHandle> left = parts_.moves.bring_along(group, writer.source, qos);
     if (!sources_.is_listed_after_crash(writer.data, participant_.spdp()))

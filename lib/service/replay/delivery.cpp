@@ -531,7 +531,9 @@ std::vector<OrderedValue> Delivery::newly_missed(const LateReader& reader, MonoT
 
 void Delivery::on_skipped(const Guid& reader, const ArrivalSet& arrivals) {
     ArrivalSet& in_flight = progress_.of(key_, reader).in_flight;
-    in_flight = in_flight.without(arrivals);
+    // A repeat that is skipped stays acknowledged.
+    in_flight =
+        in_flight.without(arrivals.without(readers_.at(reader).round.input().reader.acknowledged));
 }
 
 void Delivery::on_read(const Guid& reader, std::size_t superseded, MonoTime now) {

@@ -330,6 +330,9 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
             is_settled ? MonoTime::max() : after(now.mono, Timing::endpoint_discovery));
     }
     reader.withheld.merge(decision.withheld);
+    for (const LateSamples late = std::exchange(decision.late, {});
+         const auto& [id, arrival, successor] : late.all())
+        context_.history_order.add_late(id, arrival, successor);
     for (const auto& [source, samples] : decision.kept_back) {
         if (decider_for(group_, reader).has_windows()) reader.settling.keep_back(source, samples);
     }
@@ -409,6 +412,7 @@ void Delivery::give_numbers() {
         ArrivalSet missing = reader->unsent();
         share.owed = reader->decision.owed.ranges();
         share.open = reader->tail().ranges();
+        progress_.note_open_tail(key_, reader->tail());
         share.largest_payload = reader->decision.largest_payload;
         share.ends_sets = reader->data.qos.presentation.coherent_access &&
                           !discovery::peer_facts(reader->data.vendor).ignores_coherent_sets;

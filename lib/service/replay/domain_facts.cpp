@@ -265,7 +265,10 @@ Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader)
     window.is_between_hosts = !writer.location.is_local || !reader.location.is_local;
     window.may_await_heartbeat =
         discovery::may_await_periodic_heartbeat(reader.data.vendor, writer.data.vendor);
-    window.if_responsive = is_back ? Timing::rediscovery : time_to_settle(window, writer, reader);
+    window.if_responsive = time_to_settle(window, writer, reader);
+    if (is_back)
+        window.if_responsive = std::max(window.if_responsive,
+                                        after(reader.appeared, Timing::rediscovery) - window.since);
     window.timeout = std::max(window.if_responsive, time_to_discover(window, writer, reader));
     return window;
 }
@@ -334,6 +337,7 @@ WriterEvidence DomainFacts::evidence(const Guid& writer,
     known.last_unregister = source.last_unregister;
     known.is_unheard = !has_all_samples(source, status);
     known.first_written = source.first_written;
+    known.last_stamped = source.last_stamped;
     // A writer that wrote before the daemon found it is no new process but one whose link is back,
     // so the reader finds it only by a periodic announcement.
     const bool has_skipped = status->received.value > static_cast<std::int64_t>(status->samples);

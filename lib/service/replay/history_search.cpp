@@ -20,7 +20,8 @@ void HistorySearch::add(const ReaderScope& scope) {
     if (!input.needs_survey()) return;
     for (const ServedGroup* group : scope.competing_groups()) {
         // A replay ends with the newest value that the reader can read.
-        const bool is_unreadable = input.reader.doubts.order.follows_replay() &&
+        const Reordering& order = input.reader.doubts.order;
+        const bool is_unreadable = (order.follows_replay() || !order.overtaken.empty()) &&
                                    have_other_type_hash(group->replay.qos, reader.data.qos);
         if (group->state == ServedGroup::State::open && !is_unreadable)
             unsurveyed_[group->handle].push_back(reader.data.guid);

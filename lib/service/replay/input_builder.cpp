@@ -51,7 +51,7 @@ void add_unheard(const ReaderScope& scope, RoundInput& input) {
     // A silent writer may have replaced its own part.
     for (const auto& [writer, pair] : reader.settling.pairs()) {
         if (input.rule.is_per_writer && pair.answer() == Pair::Answer::none &&
-            reader.settling.unheard().is_unanswered(writer))
+            reader.settling.unheard().unanswered().contains(writer))
             input.writers[pair.traits.source].ended_unseen = until;
     }
 }

@@ -25,6 +25,7 @@ struct WriterEvidence {
     SequenceNumber last_unregister{};
     bool is_unheard{false};                   // see has_all_samples()
     MonoTime first_written{MonoTime::max()};  // see SourceWriter
+    MonoTime last_stamped{MonoTime::min()};   // likewise
     // The writer was found after the reader, with samples that it had written behind a failed link.
     bool has_backlog{false};
     // Writer and reader know each other's participant, and both have answered every probe.

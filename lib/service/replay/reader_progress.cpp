@@ -6,6 +6,30 @@
 #include <utility>
 
 namespace durability::service {
+namespace {
+
+// The same numbers, of which those of these arrivals stand for nothing.
+rtps::ReplayNumbers without(const rtps::ReplayNumbers& numbers, const ArrivalSet& arrivals) {
+    if (arrivals.empty()) return numbers;
+    std::vector<rtps::ReplayNumbers::Run> runs;
+    for (const rtps::ReplayNumbers::Run& run : numbers.runs()) {
+        SequenceNumber expected{};  // by the last piece of `runs`
+        for (const auto& [first, arrival, count] : run) {
+            const ArrivalSet whole(std::vector{ArrivalRange{arrival, arrival + count - 1}});
+            for (const ArrivalSet rest = whole.without(arrivals);
+                 const ArrivalRange& range : rest.ranges()) {
+                const SequenceNumber number{first.value +
+                                            static_cast<std::int64_t>(range.first - arrival)};
+                if (number != expected) runs.emplace_back();
+                runs.back().push_back({number, range.first, range.size()});
+                expected.value = number.value + static_cast<std::int64_t>(range.size());
+            }
+        }
+    }
+    return {std::move(runs), numbers.last()};
+}
+
+}  // namespace
 
 void ReaderProgress::restore(const store::Record& record, bool is_new_participant, MonoTime now) {
     if (record.kind != store::RecordKind::readers) return;
@@ -127,9 +151,15 @@ void ReaderProgress::save(const DeliveryKey& key, std::uint64_t ticket) {
 
 void ReaderProgress::save_numbers(const DeliveryKey& key, const rtps::ReplayNumbers* numbers) {
     if (numbers == nullptr) return;
-    processes_.try_emplace(key);
-    context_.save(
-        store::RecordKind::readers, numbers_key(key.writer, key.process), encode(*numbers));
+    context_.save(store::RecordKind::readers,
+                  numbers_key(key.writer, key.process),
+                  encode(without(*numbers, processes_[key].open_tails)));
+}
+
+void ReaderProgress::note_open_tail(const DeliveryKey& key, const ArrivalSet& arrivals) {
+    ArrivalSet& tails = processes_[key].open_tails;
+    tails.add(arrivals);
+    tails.fill_last_holes(Covered::most_missing);
 }
 
 void ReaderProgress::erase(const DeliveryKey& key) {

@@ -66,6 +66,8 @@ class ReaderProgress {
     void forget_reader(const DeliveryKey& key, const Guid& reader);
     // The store answers with `ticket`, unless that is 0.
     void save(const DeliveryKey& key, std::uint64_t ticket = 0);
+    // A GAP may skip the numbers of these samples, so the next run must not use them again.
+    void note_open_tail(const DeliveryKey& key, const ArrivalSet& arrivals);
     void save_numbers(const DeliveryKey& key, const rtps::ReplayNumbers* numbers);
 
     void on_process_found(const GuidPrefix& process) { lost_.erase(process); }
@@ -93,6 +95,7 @@ class ReaderProgress {
         std::map<Guid, Covered> readers;
         Buffer acknowledged;                          // as it was saved
         std::optional<rtps::ReplayNumbers> restored;  // until take_numbers()
+        ArrivalSet open_tails;
     };
     void erase(const DeliveryKey& key);
 

@@ -97,6 +97,10 @@ void Settling::restore(const ReaderScope& scope,
     if (known.is_there() && scope.decider().has_windows() && !state.is_live &&
         state.last_heard > group.opened)
         doubts_.add(source, {scope.progress.arrival_at(group.opened)}, resend_after_short_life);
+    // An ended writer's samples that wait for an ownership ruling get their arrival numbers later.
+    if (group.undecided_until != MonoTime::min() && !state.is_live &&
+        !scope.reader.was_served_before() && scope.decider().has_windows())
+        doubts_.add(source, {scope.progress.arrival_at(scope.now)}, resend_after_short_life);
     // The writers of the last run may have sent their histories while the daemon was down.
     const bool competes = (after || state.heard_after == 0) && may_keep_history(group, source);
     if (competes) doubts_.order.competing.insert(source);
@@ -145,6 +149,11 @@ Covered::Unconfirmed Settling::unconfirmed(const ReaderScope& scope) const {
     }
     for (const Guid& writer : empty_writers(scope))
         note(writer, store::max_arrival);
+    // The next run takes over the empty writers that a short run has not found again.
+    for (const auto& [writer, since] : unheard_.unanswered()) {
+        if (scope.now < after(scope.group.opened, Timing::rediscovery))
+            note(writer, store::max_arrival);
+    }
     for (const auto& [writer, pair] : pairs_) {
         if (!pair.is_active()) continue;
         if (pair.window().may_reorder()) note(pair.traits.source, store::max_arrival);
@@ -196,7 +205,7 @@ void Settling::on_matched(const ReaderScope& scope, const SourceWriter& writer) 
     if (pair == nullptr) return;
     // The writer was taken for ended, and the daemon has disposed its instances at the reader.
     if (disposed_.erase(guid) != 0) {
-        doubts_.order.overtaken.insert(guid);
+        doubts_.order.add_overtaken(guid);
         doubts_.order.has_false_disposes = true;
     }
     // A writer that returns with the reader may end before it has said what it wrote meanwhile.
@@ -367,12 +376,13 @@ void Settling::on_unconfined(const Guid& source, bool is_new_in_reach) {
     doubts_.order.competing.insert(source);
     // The daemon has sent its values without regard to that source, with any group.
     if (!is_new_in_reach || (served_ == MonoTime::min() && !doubts_.order.follows_replay())) return;
-    doubts_.order.overtaken.insert(source);
+    doubts_.order.add_overtaken(source);
     doubts_.order.summary = 0;
 }
 
 void Settling::on_writer_unconfined(const ReaderScope& scope, const Guid& source) {
     on_unconfined(source, true);
+    release_kept_back();
     if (scope.decider().has_windows() && !scope.reader.was_served_before())
         doubts_.add(source, {}, resend_after_move);
 }
@@ -526,7 +536,7 @@ void Settling::add_newer_frames(const ReaderScope& scope, Reordering& order) con
     for (const auto& [source, frames] : by_source) {
         for (const auto& [frame, newer] :
              scope.facts.newer_frames(scope.group, source, frames, scope.reader))
-            order.overtaken.insert(newer);
+            order.add_overtaken(newer);
     }
 }
 
@@ -623,9 +633,14 @@ void Settling::check_backlogs(const ReaderScope& scope) {
             (goes_by_frames(scope.group) &&
              std::ranges::none_of(scope.facts.frames_of(source), was_sent)))
             return true;
-        doubts_.order.overtaken.insert(source);
+        // The backlog seems to have followed the daemon's values, and so may any that the store
+        // lacks.
+        if (known.last_stamped > after(served_, clock_tolerance)) replayed_.clear();
+        // The last order check has seen the earlier arrivals.
+        const Arrival checked = scope.progress.arrival_at(served_);
+        doubts_.order.add_overtaken(source, checked);
         doubts_.order.competing.insert(source);
-        doubts_.order.summary = std::min(doubts_.order.summary, scope.progress.arrival_at(served_));
+        doubts_.order.summary = std::min(doubts_.order.summary, checked);
         return true;
     });
 }

@@ -81,8 +81,9 @@ class Settling {
     void begin_search(const ReaderScope& scope, std::uint64_t samples_taken);
     // The round leaves the samples from `first` on to the source's writer.
     void rely_on(const ReaderScope& scope, const Guid& source, Arrival first, bool is_large);
-    // The round sends none of these samples, because a writer may have replaced them unheard. They
-    // are in doubt again when a writer returns.
+    // The round sends none of these samples, because a writer may have replaced them unheard, or
+    // theirs seems confined. They are in doubt again when a writer returns, or turns out not to be
+    // confined.
     void keep_back(const Guid& source, const Lack& samples) {
         kept_back_.add(source, samples, resend_after_return);
     }

@@ -53,9 +53,11 @@ MonoTime oldest_sibling_with_depth(const LateReader& reader, const Siblings& rea
 
 // A reader that is still catching up takes any DATA that arrives before its own GAP.
 bool may_overhear(const LateReader& sibling, const LateReader& reader) {
+    const bool is_as_new =
+        reader.appeared < after(sibling.appeared, Timing::unreachable) && &sibling != &reader;
     return sibling.shares_position() &&
            (sibling.state == LateReader::State::monitoring ||
-            (sibling.rule.drops_older() && !reader.rule.drops_older()));
+            (sibling.rule.drops_older() && (is_as_new || !reader.rule.drops_older())));
 }
 
 bool must_join(const LateReader& sibling, const LateReader& reader) {

@@ -51,9 +51,8 @@ class UnheardWriters {
             writers.push_back(writer);
         return writers;
     }
-    [[nodiscard]] bool is_unanswered(const Guid& writer) const {
-        return unanswered_.contains(writer);
-    }
+    // By writer, the end of the outage since which it has not answered.
+    [[nodiscard]] const std::map<Guid, MonoTime>& unanswered() const { return unanswered_; }
     // The end of the last outage after which a writer has not answered. min(): all have.
     [[nodiscard]] MonoTime link_returned() const { return latest(unanswered_); }
 

@@ -247,6 +247,10 @@ void WriterLifecycle::retire(Group& group, const WriterGone& command, Out& out) 
     if (!writer.buffers.empty()) buffer_.flush(group, out);
     if (segments_.is_leaving(writer)) return;
     if (command.has_moved) {
+        // The writer's disposes still hold, so they take no other writer's history with them.
+        evictor_.evict_moved(group, [&](const SampleIndex::Entry& entry) {
+            return segments_[entry.log].writer == *index;
+        });
         expire_writers(group, {*index});
         group.work.expired.back().samples = 0;
         return;

@@ -139,6 +139,12 @@ void Evictor::evict_if(Group& group, const std::function<bool(const SampleIndex:
     }
 }
 
+void Evictor::evict_moved(Group& group,
+                          const std::function<bool(const SampleIndex::Entry&)>& goes) {
+    for (const auto& history : group.histories)
+        history->index.remove_if(goes, pending_);
+}
+
 bool Evictor::trim_histories(Group& group, Out* losses) {
     const auto reach = [](const Contract& contract) {
         return std::pair(contract.history == ContractHistory::keep_all, contract.depth);

@@ -40,6 +40,8 @@ class Evictor {
     // Evicts the samples for which `goes` holds, into pending(). A disposed instance that
     // would be alive without them is evicted whole.
     void evict_if(Group& group, const std::function<bool(const SampleIndex::Entry&)>& goes);
+    // Evicts those samples and no others, because they have moved to another group of the topic.
+    void evict_moved(Group& group, const std::function<bool(const SampleIndex::Entry&)>& goes);
     // Trims each history to its contract, and a shared one to the deepest among its writers. False
     // if nothing was evicted. `losses` gets SamplesDropped for what breaks_request().
     bool trim_histories(Group& group, Out* losses = nullptr);

@@ -28,7 +28,9 @@ void add_owed(const store::ListedSample& sample, const Round& round, Decision& d
     if (!round.input().reader.misses(sample) ||
         (share != nullptr && share->held.contains(sample.id.number)))
         ++decision.resent;
-    if (round.writer(sample.id.writer).ended_unseen) decision.unverified = sample.id.writer;
+    const WriterState& writer = round.writer(sample.id.writer);
+    if (writer.ended_unseen) decision.unverified = sample.id.writer;
+    if (writer.has_copies() && sample.arrival > writer.restarted_after) decision.late.note(sample);
 }
 
 void add_repeat(const store::ListedSample& sample, const Round& round, Decision& decision) {
@@ -47,7 +49,7 @@ void add_skipped(const store::ListedSample& sample,
         decision.unordered_after = std::min(decision.unordered_after, sample.arrival - 1);
     if (verdict == Verdict::withheld && input.share(sample.id.writer) == nullptr)
         decision.withheld.try_emplace(sample.id.writer, sample.arrival - 1);
-    if (verdict == Verdict::missed)
+    if (verdict == Verdict::missed || (verdict == Verdict::foreign && round.is_doubted(sample)))
         decision.kept_back.try_emplace(sample.id.writer, Lack{sample.arrival - 1})
             .first->second.through = sample.id.number;
     if (verdict == Verdict::deferred) decision.deferred.add(arrivals_of(sample));

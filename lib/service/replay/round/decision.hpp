@@ -3,6 +3,7 @@
 #pragma once
 
 #include "service/replay/round/delivery_rule.hpp"
+#include "service/replay/round/late_samples.hpp"
 
 #include <array>
 #include <cstdint>
@@ -26,7 +27,8 @@ struct Decision {
     std::uint32_t largest_payload{0};  // of `owed` and `promised`
     // The arrival before the first withheld sample of each writer that does not serve the reader.
     std::map<Guid, Arrival> withheld;
-    std::map<Guid, Lack> kept_back;  // by source, the samples with Verdict::missed
+    std::map<Guid, Lack> kept_back;  // by source; see Settling::keep_back()
+    LateSamples late;                // of `owed`
     // Only later arrivals can be newer than an owed sample and reach the reader before it.
     Arrival unordered_after{store::max_arrival};
     bool has_history{false};         // more than repeats is owed

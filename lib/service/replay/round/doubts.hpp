@@ -49,8 +49,8 @@ struct Reordering {
     // Those of `competing` that the store has recorded from their first sample; see
     // Window::writes_early.
     std::set<Guid> early_writers{};
-    // Sources of which any value may have been followed by an older one. So may any later arrival.
-    std::set<Guid> overtaken{};
+    // By source: its values after this arrival may have been followed by an older one.
+    std::map<Guid, Arrival> overtaken{};
     // With `overtaken`: the series in which the daemon has sent values shortly before.
     std::set<std::uint64_t> replayed{};
     // The daemon has sent disposes that may have followed the values of `overtaken`.
@@ -64,6 +64,14 @@ struct Reordering {
     // Set: `sent` is in order unless the topic's ServedGroups::samples_taken() differs from this.
     std::optional<std::uint64_t> samples_taken{};
 
+    void add_overtaken(const Guid& source, Arrival after = 0) {
+        Arrival& known = overtaken.try_emplace(source, after).first->second;
+        known = std::min(known, after);
+    }
+    [[nodiscard]] bool is_overtaken(const store::ListedSample& sample) const {
+        const auto found = overtaken.find(sample.id.writer);
+        return found != overtaken.end() && sample.arrival > found->second;
+    }
     [[nodiscard]] bool follows_replay() const {
         return !sent.empty() || unknown_after != store::max_arrival;
     }

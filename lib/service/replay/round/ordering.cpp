@@ -48,6 +48,19 @@ void NewestValues::note(std::uint64_t instance, const OrderedValue& value) {
     if (value.id.number >= known.id.number) known = value;
 }
 
+// Live values have no arrival number yet, so each would rank as the last against any stored one.
+void NewestValues::note_live(std::uint64_t instance, const OrderedValue& value) {
+    auto at = values_.lower_bound({instance, Guid{}, false});
+    while (at != values_.end() && std::get<0>(at->first) == instance) {
+        const OrderedValue& known = at->second;
+        const bool is_replaced = known.id.writer != value.id.writer &&
+                                 known.order.received == store::max_arrival &&
+                                 value.order.is_newer_than(known.order);
+        at = is_replaced ? values_.erase(at) : std::next(at);
+    }
+    note(instance, value);
+}
+
 void NewestValues::note_unstored(const SampleId& id) {
     note(store::unkeyed_instance, {.id = id, .is_live = true, .is_unstored = true});
 }

@@ -66,6 +66,8 @@ class NewestValues {
   public:
     // Keeps the newest value of each instance and writer. Instance 0, which is unknown, is ignored.
     void note(std::uint64_t instance, const OrderedValue& value);
+    // For a sample that has just arrived. It replaces the earlier live values of other writers.
+    void note_live(std::uint64_t instance, const OrderedValue& value);
     // For a topic without a key; see OrderedValue::is_unstored.
     void note_unstored(const SampleId& id);
     // Whether the reader may have a newer value when it gets the sample with that arrival.

@@ -84,9 +84,7 @@ class RepeatCheck {
     // The daemon no longer knows which values it has sent. The reader of a log keeps them all, so
     // only its dispose state can be wrong.
     [[nodiscard]] bool daemon_may_have_sent_older() const {
-        if (sample_.arrival <= order_.unknown_after &&
-            !order_.overtaken.contains(sample_.id.writer))
-            return false;
+        if (sample_.arrival <= order_.unknown_after && !order_.is_overtaken(sample_)) return false;
         return rule_.kind != OrderingRule::Kind::log || value_.is_dispose ||
                order_.has_false_disposes ||
                instance_has([](const OrderedValue& one) { return one.is_dispose; });
@@ -97,7 +95,7 @@ class RepeatCheck {
     [[nodiscard]] bool is_after_replay() const {
         return (sample_.arrival > order_.unknown_through ||
                 round_.input().reader.acknowledged.contains(sample_.arrival)) &&
-               !order_.overtaken.contains(sample_.id.writer);
+               !order_.is_overtaken(sample_);
     }
 
     // Where timestamps and arrivals disagree, the order among writers is left to the reader.

@@ -10,6 +10,10 @@ Round::Round(RoundInput input, NewestValues known)
     : input_(std::move(input)), newest_(std::move(known)), held_(input_.sparse_writers) {
     for (const SampleId& id : input_.gaps.unstored)
         newest_.note_unstored(id);
+    has_live_history_ =
+        input_.writers.size() > 1 && std::ranges::any_of(input_.shares, [](const auto& one) {
+            return !one.second.history.empty();
+        });
 }
 
 // --- the search
@@ -18,7 +22,8 @@ void Round::survey(std::span<const store::ListedSample> page, bool is_own) {
     const bool drops_older = input_.rule.drops_older();
     // A history's reader gets older values too, so values are compared only for these reasons.
     const bool compares = drops_older || input_.repeats_at_once || !input_.reader.doubts.empty() ||
-                          input_.gaps.has_lost_values() || input_.has_contested_disposes();
+                          input_.gaps.has_lost_values() || input_.gaps.unheard_after != 0 ||
+                          input_.has_contested_disposes();
     for (const store::ListedSample& sample : page) {
         count_stored(sample, is_own);
         if (is_own && input_.is_requested && is_value(sample)) contested_.survey(sample, input_);
@@ -51,14 +56,17 @@ void Round::count_stored(const store::ListedSample& sample, bool is_own) {
 // replayed in arrival order, where it corrects the older values before it.
 bool Round::may_precede_replay(const store::ListedSample& sample) const {
     const WriterState& state = writer(sample.id.writer);
-    if (!input_.reader.misses(sample) || is_doubted(sample) || state.is_withheld) return true;
+    if (!input_.reader.misses(sample) || is_doubted(sample) || state.is_withheld ||
+        state.was_beside_reader)
+        return true;
     if (live_sender(sample) != nullptr) return is_understood(sample);
     // A writer drops an unregistered instance only when all its readers have acknowledged that.
     const WriterShare* const share = input_.share(sample.id.writer);
     if (share != nullptr && share->history.contains(sample.id.number) &&
         sample.lifecycle == Lifecycle::data)
         return true;
-    return input_.rule.is_one_map || sample.arrival > state.heard_after;
+    // A live writer's history may also hold a value that the store has discarded.
+    return input_.rule.is_one_map || sample.arrival > state.heard_after || has_live_history_;
 }
 
 void Round::note_known(const Guid& source) {
@@ -98,7 +106,8 @@ void Round::on_live_sample(const LiveSample& live) {
                !known.is_unstored && known.order.written < live.source_timestamp;
     };
     if (newest_.has(live.instance, is_of_earlier_run)) value.id.number = max_sequence_number;
-    newest_.note(live.instance, value);
+    if (input_.rule.is_per_writer) return newest_.note(live.instance, value);
+    newest_.note_live(live.instance, value);
 }
 
 WriterState& Round::update(const Guid& source) {

@@ -92,6 +92,7 @@ class Round {
     [[nodiscard]] Arrival rank_of(const store::ListedSample& sample) const;
 
     RoundInput input_;
+    bool has_live_history_{false};  // one of several writers sends the reader a history
 
     // From the survey.
     NewestValues newest_;

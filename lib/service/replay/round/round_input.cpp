@@ -73,7 +73,7 @@ bool RoundInput::judges_runs_alike(ArrivalRange span) const {
            reader.acknowledged.empty() && reader.released.empty() && reader.held.ranges.empty() &&
            std::ranges::all_of(shares, [](const auto& one) { return one.second.empty(); }) &&
            std::ranges::none_of(writers, [this](const auto& one) {
-               return one.second.is_observed ||
+               return one.second.is_observed || one.second.has_copies() ||
                       (rule.is_for_daemon && one.second.restarted_after != 0);
            });
 }

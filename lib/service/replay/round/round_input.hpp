@@ -73,6 +73,7 @@ struct WriterState {
     Overtaken overtaken{};
     Guid endpoint{};  // see Publisher::endpoint
 
+    [[nodiscard]] bool has_copies() const { return is_copy || copied_through.value > 0; }
     [[nodiscard]] bool is_disposed_by_reader() const {
         return has_ended && disposed_after != store::max_arrival;
     }
