@@ -37,6 +37,14 @@ bool repeats_before_outage(const LateReader& reader) {
            });
 }
 
+// The next round need not wait for a window, unless only the tail can make up for a writer's end:
+// beside other readers of the process, or for a router's samples.
+bool needs_tail(const LateReader& reader, const Siblings& readers) {
+    const auto is_relayed = [](const auto& share) { return !share.second.relayed.empty(); };
+    return (readers.size() > 1 && reader.shares_position()) ||
+           std::ranges::any_of(reader.round.input().shares, is_relayed);
+}
+
 Event order_unverified(const LateReader& reader, std::string writer, std::string effect) {
     return make_event(EventKind::OrderUnverified,
                       {{"topic", reader.data.topic},
@@ -76,12 +84,8 @@ MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
         enter(reader, State::waiting, resend_on_request);
         return MonoTime::max();
     }
-    // The next round need not wait for a window, unless only the tail can make up for a writer's
-    // end: beside other readers of the process, or for a router's samples.
     const Doubts& doubts = reader.settling.doubts();
-    const auto is_relayed = [](const auto& share) { return !share.second.relayed.empty(); };
-    const bool gives_way = (readers_.size() == 1 || !reader.shares_position()) &&
-                           std::ranges::none_of(reader.round.input().shares, is_relayed) &&
+    const bool gives_way = !needs_tail(reader, readers_) &&
                            (is_requested || !doubts.lacks.empty() || !doubts.order.sent.empty());
     std::erase_if(decision.promised, [&](const auto& entry) {
         const auto& [source, arrivals] = entry;

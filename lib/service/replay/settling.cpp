@@ -36,6 +36,23 @@ bool has_written(const ReaderScope& scope, const Guid& writer) {
     });
 }
 
+// A writer that the daemon has not found again may still send a new reader its history. On
+// another host, it may not have discovered that reader either. `unsettled`: by the last run.
+void note_returning(const ReaderScope& scope,
+                    const Covered::Unconfirmed& unsettled,
+                    Covered::Unconfirmed& sources) {
+    const auto note = std::bind_front(note_unconfirmed, std::ref(sources));
+    for (const ServedGroup* group : scope.competing_groups()) {
+        for (const Guid& source : group->returning) {
+            if (unsettled.contains(source)) note(source, unsettled.at(source));
+            if (scope.reader.was_served_before()) continue;
+            const WriterState state = scope.facts.writer_state(*group, source, scope.reader);
+            if (state.is_heard) note(source, store::max_arrival);
+            if (state.host != 0) note(source, scope.progress.arrival_at(group->opened));
+        }
+    }
+}
+
 }  // namespace
 
 // Probes of both participants are the evidence that ends a window early, or extends it.
@@ -136,17 +153,7 @@ Covered::Unconfirmed Settling::unconfirmed(const ReaderScope& scope) const {
         note(source, lack.after);
     for (const Guid& source : doubts_.order.competing)
         note(source, store::max_arrival);
-    // A writer that the daemon has not found again may still send a new reader its history. On
-    // another host, it may not have discovered that reader either.
-    for (const ServedGroup* group : scope.competing_groups()) {
-        for (const Guid& source : group->returning) {
-            if (unsettled_.contains(source)) note(source, unsettled_.at(source));
-            if (scope.reader.was_served_before()) continue;
-            const WriterState state = scope.facts.writer_state(*group, source, scope.reader);
-            if (state.is_heard) note(source, store::max_arrival);
-            if (state.host != 0) note(source, scope.progress.arrival_at(group->opened));
-        }
-    }
+    note_returning(scope, unsettled_, sources);
     for (const Guid& writer : empty_writers(scope))
         note(writer, store::max_arrival);
     // The next run takes over the empty writers that a short run has not found again.

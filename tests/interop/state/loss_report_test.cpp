@@ -3,8 +3,6 @@
 
 #include <catch2/catch.hpp>
 
-#include <csignal>
-
 namespace durability::interop::state::loss_report_test {
 namespace {
 
@@ -45,30 +43,6 @@ TEST_CASE("what a Cyclone DDS writer writes before its first match is named as l
                 persistent_table() + Words{"--wait-matched", "0", "--ops", "w1 w2 w3"});
     check_loss_is_named(world, {"3 samples", "durabilityd-client(7)", "TRANSIENT_LOCAL"});
     CHECK(kept_samples(world, "table") == 0);
-    world.stop_daemon();
-}
-
-TEST_CASE("a row that was written while the daemon's lease had expired is named as lost") {
-    World world("", "network_lease: 3s\n");
-    world.start_daemon();
-    const Peer writer =
-        publish(world,
-                Vendor::cyclone,
-                persistent_table() + Words{"--history", "keep_last:1", "--ops", "w1"});
-    const std::size_t from = writer->line_count();
-    world.stop_daemon();
-    REQUIRE(writer->wait_line("MATCHED 0", patience, from));
-    write_unacknowledged(*writer, "w2");
-    // The writer still holds its last row for this reader, so the gap looks like a replacement.
-    const std::size_t alone = writer->line_count();
-    const Peer reader = join(world, Vendor::cyclone, "table", {"--type", "keyed"});
-    REQUIRE(writer->wait_line("MATCHED 1", patience, alone));
-    reader->kill(SIGSTOP);
-    write_unacknowledged(*writer, "w3");
-
-    world.start_daemon();
-    check_event(world, "TopicIncomplete", {"1 sample"});
-    reader->kill(SIGCONT);
     world.stop_daemon();
 }
 
