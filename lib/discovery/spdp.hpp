@@ -8,6 +8,7 @@
 #include "discovery/local_probes.hpp"
 #include "discovery/location.hpp"
 #include "discovery/participant_data.hpp"
+#include "discovery/recent_silence.hpp"
 #include "discovery/sighting.hpp"
 #include "model/access_list.hpp"
 #include "model/guid.hpp"
@@ -152,11 +153,9 @@ struct RemoteParticipant {
     bool is_listed{false};  // by a discovery server that answers
     // It has sent to an earlier run of the daemon under the present identity.
     bool knew_earlier_run{false};
-    // It has sent its announcement to us by name, as it does to a participant that is new to it.
-    bool has_greeted{false};
-    // The last time for which it was not heard for over a second.
-    MonoTime silent_since{MonoTime::min()};
-    MonoTime silent_until{MonoTime::min()};
+    // It has sent us a directed announcement, as it does to a participant that is new to it.
+    bool has_sent_directed{false};
+    RecentSilence silence{};
     Admission admission{Admission::unauthenticated};
     // The participant is a client of a discovery server.
     [[nodiscard]] bool is_client() const { return !sighting.servers.empty(); }

@@ -401,6 +401,24 @@ TEST_CASE("a participant is lost when its lease ends, not sooner") {
     CHECK(bench.spdp.find(prefix_of(3)) != nullptr);
 }
 
+TEST_CASE("the gap before the next announcement does not hide an outage") {
+    Bench bench;
+    bench.announce(peer(2, 20));
+    const auto hear_after = [&](Duration gap) {
+        bench.advance(gap);
+        bench.spdp.renew(prefix_of(2), bench.now);
+        const RecentSilence& silence = bench.spdp.find(prefix_of(2))->silence;
+        return silence.until() - silence.since();
+    };
+    CHECK(hear_after(3s) == 3s);
+    CHECK(hear_after(12s) == 12s);
+    CHECK(hear_after(3s) == 12s);
+    CHECK(hear_after(9s) == 9s);
+    for (int announcement = 0; announcement < 4; ++announcement)
+        CHECK(hear_after(3s) == 9s);
+    CHECK(hear_after(3s) == 3s);
+}
+
 TEST_CASE("any message renews the lease") {
     Bench bench;
     bench.announce(peer(2, 10));

@@ -13,7 +13,7 @@ struct SkippedRange {
     bool is_gap{false};  // the writer has declared the numbers irrelevant
     SequenceNumber announced_last{};
     std::optional<SequenceNumber> first_sent{};  // see participant::EarlyData
-    bool may_be_new_match{false};  // the writer's participant has greeted the daemon as a new one
+    bool may_be_new_match{false};                // see RemoteParticipant::has_sent_directed
 };
 
 // Nothing: the group lacks nothing that was to be kept.

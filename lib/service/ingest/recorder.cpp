@@ -146,11 +146,12 @@ void Recorder::skip(ServedGroup& group,
         std::optional<SequenceNumber> first_sent = participant_.early_data().first_of(range.writer);
         // The reader of a stored group has stayed matched through a restart within the lease.
         const auto* const owner = participant_.spdp().find(range.writer.prefix);
-        const bool has_greeted = owner != nullptr && owner->has_greeted;
-        if (owner != nullptr && owner->knew_earlier_run && !has_greeted &&
+        const bool may_be_new_match = owner != nullptr && owner->has_sent_directed;
+        if (owner != nullptr && owner->knew_earlier_run && !may_be_new_match &&
             group.origin == ServedGroup::Origin::store)
             first_sent = range.first;
-        loss = loss_of(group.meta, source, {numbers, !range.lost, last, first_sent, has_greeted});
+        loss =
+            loss_of(group.meta, source, {numbers, !range.lost, last, first_sent, may_be_new_match});
         // A table of depth 1 would not retain a replaced value, and neither would crash cover.
         const bool is_replaced = !loss && last > range.number && group.meta.contract.depth == 1 &&
                                  group.meta.contract.history == ContractHistory::keep_last;

@@ -42,9 +42,9 @@ struct WriterSilence {
     MonoTime until{};
     Duration lease{};  // of the writer's participant
 
-    // Whether the writer may have lost a reader with that lease. The daemon would have lost a
-    // writer with no longer a lease too. Cyclone DDS announces itself after four fifths of its
-    // lease.
+    // Whether the reader's lease may have expired at the writer. If the writer's own lease is no
+    // longer, the daemon has seen that one expire. The threshold lies just above the ordinary gap
+    // between Cyclone DDS announcements, which is four fifths of a lease.
     [[nodiscard]] bool may_have_outlasted(Duration reader_lease) const {
         return reader_lease < lease && until - since > reader_lease - reader_lease / 6;
     }

@@ -275,10 +275,10 @@ void Replay::note_silent_writers(const ServedGroup& group, MonoTime now) {
         if (writer.location.is_on_this_machine()) continue;
         const discovery::RemoteParticipant* const owner = participant_.spdp().find(guid.prefix);
         if (owner == nullptr || owner->is_client() ||
-            now > after(owner->silent_until, Timing::rediscovery))
+            now > after(owner->silence.until(), Timing::rediscovery))
             continue;
         const WriterSilence silence{
-            owner->silent_since, owner->silent_until, to_duration(owner->data.lease)};
+            owner->silence.since(), owner->silence.until(), to_duration(owner->data.lease)};
         for (Delivery* delivery : deliveries_.of_group(group)) {
             if (delivery->on_writer_silence(writer, silence, now)) deliveries_.wake(*delivery);
         }
