@@ -282,4 +282,21 @@ TEST_CASE("a start that takes long serves each topic as it is read, and loses no
     CHECK(readers[6]->numbers_of(ended.guid()) == numbers(1, 5));
 }
 
+TEST_CASE("the samples that a writer wrote before its match are counted once across restarts") {
+    const Ending ending = GENERATE(Ending::stopped, Ending::killed);
+    World world;
+    world.start_daemon();
+    world.run(1s);
+    ModelWriter& writer = world.create_writer(world.start_application(vendor::eclipse),
+                                              {.durability = DurabilityKind::persistent});
+    world.write(writer, 3);
+    for (int run = 0; run < 3; ++run) {
+        CAPTURE(ending, run);
+        world.run(5s);
+        CHECK_THAT(world.daemon().status().topics.at(0).reason, Catch::Contains("wrote 3 samples"));
+        world.end_daemon(ending);
+        world.start_daemon();
+    }
+}
+
 }  // namespace restart_test

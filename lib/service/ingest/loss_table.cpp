@@ -84,6 +84,12 @@ void LossTable::save_details() {
 void LossTable::add(
     const ServedGroup& group, const SourceWriter& writer, Loss loss, std::uint64_t later, Now now) {
     if (group.is_outranked(writer) && loss.cause != Loss::Cause::rejected) return;
+    if (loss.cause == Loss::Cause::before_match) {
+        const std::int64_t uncounted =
+            loss.last.value - last_before_match(group.meta.key, writer.source).value;
+        if (uncounted <= 0) return;
+        loss.samples = std::min(loss.samples, static_cast<std::uint64_t>(uncounted));
+    }
     const std::uint64_t values = replacing_values(group.meta.contract);
     if (!group.meta.key.keyed && values > 0) {
         if (later >= values) return;
@@ -96,6 +102,15 @@ void LossTable::add(
     loss.node = sources_.of(writer.source).node;
     loss.lifetime = std::min(loss.lifetime, to_duration(writer.data.qos.lifespan));
     insert(group, std::move(loss), now);
+}
+
+SequenceNumber LossTable::last_before_match(const GroupKey& key, const Guid& source) const {
+    const auto found = groups_.find(key);
+    if (found == groups_.end()) return {};
+    const auto loss = std::ranges::find_if(found->second.record.losses, [&](const Loss& one) {
+        return one.cause == Loss::Cause::before_match && one.writer == source;
+    });
+    return loss == found->second.record.losses.end() ? SequenceNumber{} : loss->last;
 }
 
 void LossTable::add(const ServedGroup& group, const store::SamplesDropped& dropped, Now now) {
@@ -141,7 +156,8 @@ void LossTable::insert(const ServedGroup& group, Loss loss, Now now) {
     if (earlier == losses.end() && losses.size() >= most_separate_losses) earlier = losses.begin();
     // A steady loss must not wear the disk, so the stored count may be as little as half.
     const bool is_steady =
-        earlier != losses.end() && !earlier->may_return && earlier->lifetime >= loss.lifetime &&
+        earlier != losses.end() && loss.cause != Loss::Cause::before_match &&
+        !earlier->may_return && earlier->lifetime >= loss.lifetime &&
         std::bit_width(earlier->samples + loss.samples) == std::bit_width(earlier->samples);
     if (earlier != losses.end()) {
         merge_losses(loss, std::move(*earlier));

@@ -93,6 +93,9 @@ class LossTable {
         std::map<Guid, LostSamples> lost_samples{};  // by source
     };
     void insert(const ServedGroup& group, Loss loss, Now now);
+    // The store keeps no numbers of a writer without samples, so each run of the daemon finds that
+    // writer's loss again. It is counted up to this number.
+    [[nodiscard]] SequenceNumber last_before_match(const GroupKey& key, const Guid& source) const;
     [[nodiscard]] bool follow_writer(const ServedGroup& group, const SampleId& id);
     // True: the sample has replaced the last of what is missing.
     [[nodiscard]] bool count(const ServedGroup& group,
