@@ -35,15 +35,16 @@ class DuplicateJudge {
             end < std::min(model_.written(operation) + 5s, copy.at))
             return Cause::outage;
         const Time since = std::max(model_.written(operation), record_.started);
-        return has_outage({since - longest_window, copy.at}) ? Cause::outage
-                                                             : why_forgotten({since, copy.at});
+        return model_.has_outage({since - longest_window, copy.at})
+                   ? Cause::outage
+                   : why_forgotten({since, copy.at});
     }
 
     // The daemon has sent both.
     [[nodiscard]] Cause why_sent_again(const Sample& earlier, const Sample& copy) const {
         if (may_be_repeat(copy)) return Cause::newest_again;
         const Time answered = earlier.at + (is_steady() ? 200ms : 5s);
-        return has_outage({earlier.at, std::min(answered, copy.at)})
+        return model_.has_outage({earlier.at, std::min(answered, copy.at)})
                    ? Cause::unacknowledged
                    : why_forgotten({earlier.at, copy.at});
     }
@@ -58,11 +59,6 @@ class DuplicateJudge {
     [[nodiscard]] Time longest_discovery() const {
         return is_steady() && model_.scenario.link_delay < 25ms ? 5s : longest_window;
     }
-    [[nodiscard]] bool has_outage(Period period) const {
-        const auto overlaps = [&](const Period& outage) { return outage.overlaps(period); };
-        return std::ranges::any_of(model_.outcome.daemon_down, overlaps) ||
-               std::ranges::any_of(model_.outcome.link_down, overlaps);
-    }
 
     // Why the daemon that sends at the end of the period may not know what the reader had before.
     [[nodiscard]] Cause why_forgotten(Period period) const {
@@ -70,7 +66,8 @@ class DuplicateJudge {
         if (std::ranges::any_of(model_.outcome.power_cuts, is_within)) return Cause::power_cut;
         const Period undecided{period.from - longest_window,
                                std::min(period.to, period.from + longest_window)};
-        return model_.has_two_daemons() && has_outage(undecided) ? Cause::failover : Cause::none;
+        return model_.has_two_daemons() && model_.has_outage(undecided) ? Cause::failover
+                                                                        : Cause::none;
     }
 
     // Whether a reader that the writer discovers at that time may not get the operation from it.

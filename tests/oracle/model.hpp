@@ -101,6 +101,12 @@ class Model {
                                                        Time time) const;
     // The operation's writer, and the later ones that start with its database.
     [[nodiscard]] std::set<std::size_t> holders_of(std::size_t operation) const;
+    // Whether a daemon or the link was down at any time of the period.
+    [[nodiscard]] bool has_outage(Period period) const {
+        const auto overlaps = [&](const Period& outage) { return outage.overlaps(period); };
+        return std::ranges::any_of(outcome.daemon_down, overlaps) ||
+               std::ranges::any_of(outcome.link_down, overlaps);
+    }
     // Whether the daemon ran and could exchange every packet with the endpoint, in that period and
     // for long enough before it.
     [[nodiscard]] bool is_in_view(const Endpoint& endpoint, Period period) const;

@@ -256,14 +256,11 @@ class ReaderJudge {
             return one.sender == Sender::daemon && rank(one) == rank(copy) && one.at < copy.at;
         });
         if (first == record_.samples.end()) return Cause::none;
-        const auto has_outage = [this](Period period) {
-            const auto overlaps = [&](const Period& down) { return down.overlaps(period); };
-            return std::ranges::any_of(model_.outcome.daemon_down, overlaps) ||
-                   std::ranges::any_of(model_.outcome.link_down, overlaps);
-        };
-        if (has_outage({first->at, first->at + 2 * delivery_time})) return Cause::unacknowledged;
-        return model_.has_two_daemons() && has_outage({first->at, first->at + 1s}) ? Cause::failover
-                                                                                   : Cause::none;
+        if (model_.has_outage({first->at, first->at + 2 * delivery_time}))
+            return Cause::unacknowledged;
+        return model_.has_two_daemons() && model_.has_outage({first->at, first->at + 1s})
+                   ? Cause::failover
+                   : Cause::none;
     }
 
     [[nodiscard]] Cause why_sent_behind(const Sample& older, const Sample& newer) const {
@@ -606,6 +603,23 @@ class ReaderJudge {
         });
     }
 
+    // The reader's history would overwrite a newer value at a KEEP_LAST sibling, or the reader was
+    // created while the history of a sibling of depth 1 was in flight.
+    [[nodiscard]] bool is_hindered_by_sibling(std::size_t operation) const {
+        const auto hinders = [&](std::size_t sibling) {
+            const Reader& other = model_.scenario.readers[sibling];
+            const Time started = model_.outcome.readers[sibling].started;
+            if (other.depth == keep_all || other.durability == Durability::volatile_kind)
+                return false;
+            return may_have_missed_newer(operation) ||
+                   (other.depth == 1 && takes_history() && started < record_.started &&
+                    record_.started < started + delivery_time &&
+                    model_.written(operation) < record_.started);
+        };
+        return std::ranges::any_of(
+            model_.siblings_of(index_, operation, record_.started + delivery_time), hinders);
+    }
+
     [[nodiscard]] Cause why_lacking(std::size_t operation) const {
         if (model_.received(operation) == never || is_dropped_unseen(operation))
             return Cause::never_received;
@@ -620,6 +634,7 @@ class ReaderJudge {
             reader_.durability >= Durability::transient &&
             model_.written(operation) < record_.started)
             return Cause::shared_position;
+        if (is_hindered_by_sibling(operation)) return Cause::shared_position;
         return !announces_log() && may_have_missed_newer(operation) ? Cause::missed_newer
                                                                     : Cause::none;
     }

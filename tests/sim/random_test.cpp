@@ -493,14 +493,15 @@ class Schedule {
                    (!cut.healed || begin - *cut.healed < time_to_meet_again);
         });
     }
-    // Such a writer sends a restarted daemon no HEARTBEAT before its next sample, so the daemon
-    // cannot know what it holds for the reader.
+    // Such a writer sends a restarted daemon no HEARTBEAT before its next sample. So the daemon
+    // cannot know what it holds for a reader that is served before that sample.
     [[nodiscard]] bool is_silent_since_restart(const AppReader& reader,
                                                const Talker& talker) const {
         const VendorId vendor = talker.application->vendor();
         const auto hides_history = [&](MonoTime start) {
             const auto shows_history = [&](const auto& written) {
-                return start < written.second && written.second < std::max(start, reader.created);
+                return start < written.second &&
+                       written.second < std::max(start + 1s, reader.created);
             };
             return talker.started < start && !decided_before(reader, start) &&
                    std::ranges::none_of(talker.writer->written(), shows_history);

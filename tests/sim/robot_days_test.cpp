@@ -183,8 +183,10 @@ TEST_CASE("robot days: each way of starting decides a cover, in both settings", 
     CHECK(found[false] == found[true]);
 }
 
-TEST_CASE("robot days: repeats under crash cover repair only what was replayed", "[days]") {
-    const Plan plan = generate_day_with_launches(GENERATE(5'706U, 7'107U, 7'820U));
+TEST_CASE("robot days: rare situations of crash cover beyond the usual seeds", "[days]") {
+    // In the first three, repeats must repair only what was replayed. In the last, the link drops
+    // while a round waits, and the launch ends in the outage.
+    const Plan plan = generate_day_with_launches(GENERATE(5'706U, 7'107U, 7'820U, 740'386'191U));
     const Trace without = play_without_daemons(plan);
     const Trace with = play_with_daemons(plan, packaged_config());
     std::vector<Finding> findings = judge(plan, without, with, Rules::crash_cover);
@@ -213,6 +215,8 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"a reader meets a writer behind a link that is down", 7732},
         {"a confined node publishes the frame of a remote one", 8418},
         {"a publisher starts just before a repeat", 9471},
+        {"the link drops while a round waits for a crashed writer", 740385717},
+        {"a remote publisher without a map has crashed, and still seems live", 706756911},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

@@ -19,7 +19,7 @@ using namespace durability::test;
 namespace {
 
 // What all samples of a run have in common, and the arrival number.
-using Line = std::tuple<Arrival, Guid, Lifecycle, bool>;
+using Line = std::tuple<Arrival, Guid, std::int64_t, Lifecycle, bool>;
 
 struct Listing {
     std::vector<Line> lines;
@@ -36,7 +36,12 @@ Listing list_in_pages(StoreWorld& world, ListSamples command) {
         for (const ListedSample& one : page.samples) {
             REQUIRE(one.run <= command.max_run);
             for (Arrival arrival = one.arrival; arrival <= one.last_arrival(); ++arrival)
-                listing.lines.emplace_back(arrival, one.id.writer, one.lifecycle, one.is_expired);
+                listing.lines.emplace_back(
+                    arrival,
+                    one.id.writer,
+                    one.id.number.value + static_cast<std::int64_t>(arrival - one.arrival),
+                    one.lifecycle,
+                    one.is_expired);
             command.from = one.last_arrival() + 1;
         }
         listing.entries += page.samples.size();

@@ -63,8 +63,8 @@ class SourceTable {
                              const discovery::EndpointData& writer,
                              const Location& location,
                              MonoTime now);
-    // A writer of the source was there in the daemon's last run. If it has written nothing, it is
-    // not the recorded endpoint, but that one has not ended unseen.
+    // The recorded endpoint of the source has left no unheard samples: a live writer of the source
+    // was there in the daemon's last run, or has that endpoint's database.
     void on_stayed(const Guid& source);
     // Discovery has lost the writer. Its source may live on as another endpoint.
     void remove_writer(ServedGroup& group, const Guid& writer, MonoTime now);

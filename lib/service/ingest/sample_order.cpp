@@ -186,6 +186,8 @@ SampleOrder::Rank SampleOrder::rank(ServedGroup& group,
     if (order.clock_error == infinite_duration && sample.number > source.stored_through)
         check_order(group, source, written, now);
     group.last_written = std::max(group.last_written, written);
+    if (to_duration(source.data.qos.lifespan) != infinite_duration)
+        group.last_expiring = std::max(group.last_expiring, written);
     return order;
 }
 

@@ -465,6 +465,8 @@ bool WriterTable::is_unknown(ServedGroup& group,
                            status->announced_last < check.last() &&
                            source.last_unregister < check.last();
     if (!is_behind && !check.is_new(sample)) {
+        // The writer has the database of its earlier run, and so the last samples of that run.
+        if (!sample.irrelevant) sources_.on_stayed(source.source);
         parts_.recorder.pass(group.handle, sample);
         return false;
     }

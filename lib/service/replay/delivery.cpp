@@ -120,25 +120,33 @@ void Delivery::add_reader(LateReader added, Now now) {
     if (skips_history) reader.siblings_until = after(now.mono, Timing::sibling_creation);
     for (const LateReader* sibling : readers_in(State::waiting))
         reader.siblings_until = std::max(reader.siblings_until, sibling->siblings_until);
+    if (known == nullptr && may_have_overheard_history(reader, readers_))
+        reader.settling.on_history_overheard();
     // Sibling readers may have begun before this one was discovered.
     if (reader.shares_position() && all_ask_for_history(readers_))
         actions_.emplace_back(action::ExpectSingleReader{});
-    // The link to another host may have come up just now. Writers that keep no history may be
-    // behind it.
-    const bool is_found_late = reader.data.created.valid() && !reader.precedes_daemon &&
-                               after(reader.created, Timing::unreachable) < now.mono &&
-                               now.mono > group_.opened &&
-                               group_.meta.key.durability > DurabilityKind::transient_local;
-    if (reader.was_cut_off ||
-        ((is_found_late || group_.policy.is_cover()) && !reader.location.is_on_this_machine()))
-        reader.link_settles = after(now.mono, Timing::periodic_repair);
-    if (group_.policy.is_cover() && reader.entry != LateReader::Entry::returned)
-        reader.host_poll = LateReader::HostPoll::possible;
+    await_link(reader, now.mono);
     begin_waiting(reader, now.mono);
     if (is_present(reader)) return;
     reader.ticket = context_.next_ticket();
     actions_.emplace_back(store::ListSamples{
         reader.ticket, group_.handle, store::max_arrival, store::max_arrival, 0});
+}
+
+// The link to another host may have come up just now, and writers with newer values may be behind
+// it. A poll of that host ends the wait, unless the reader itself has had an outage.
+void Delivery::await_link(LateReader& reader, MonoTime now) const {
+    const bool is_found_late = reader.data.created.valid() && !reader.precedes_daemon &&
+                               after(reader.created, Timing::unreachable) < now &&
+                               now > group_.opened &&
+                               group_.meta.key.durability > DurabilityKind::transient_local;
+    const bool is_cover = group_.policy.is_cover();
+    if (reader.was_cut_off || ((is_found_late || is_cover || reader.is_on_returned_host) &&
+                               !reader.location.is_on_this_machine()))
+        reader.link_settles = after(now, Timing::periodic_repair);
+    if (is_cover ? reader.entry != LateReader::Entry::returned
+                 : reader.is_on_returned_host && !reader.was_cut_off && !is_found_late)
+        reader.host_poll = LateReader::HostPoll::possible;
 }
 
 void Delivery::recognize(LateReader& reader, MonoTime now) {
@@ -314,6 +322,7 @@ bool Delivery::is_unable(const LateReader& reader) const {
 void Delivery::on_delivered(const Guid& reader, MonoTime now) {
     LateReader& late = readers_.at(reader);
     if (late.state != State::sending) return;
+    late.delivered = now;
     progress_.of(key_, reader).miss_only(late.unsent());
     if (!late.is_open()) enter(late, State::done, "the reader has acknowledged everything");
     record_doubts(late, now);
@@ -367,19 +376,19 @@ void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
     const LateReader& late = readers_.at(reader);
     if (!is_present(late)) return progress_.save(key_);  // for limits.lost_processes
     note_progress(late);
-    progress_.of(key_, reader).unconfirmed.erase(reader);  // this run has seen the outage itself
-    progress_.of(key_, reader).cut_off_writers =
-        late.settling.cut_off_writers(scope(late, last_heard));
+    Covered& record = progress_.of(key_, reader);
+    record.unconfirmed.erase(reader);  // this run has seen the outage itself
+    record.cut_off_writers = late.settling.cut_off_writers(scope(late, last_heard));
+    for (const Guid& writer : record.cut_off_writers)
+        record.add_unconfirmed({{writer, store::max_arrival}});
     // The reader has left again before the round for its last absence.
-    if (late.request.left_at != store::max_arrival)
-        progress_.of(key_, reader).lacked_through = late.request.left_at;
+    if (late.request.left_at != store::max_arrival) record.lacked_through = late.request.left_at;
     // Writers had no time to repair the last samples. The record has the open windows.
     const Arrival last = progress_.arrival_at(last_heard);
     if (!group_.policy.is_cover())
-        progress_.of(key_, reader)
-            .add_missing({progress_.arrival_at(last_heard - Timing::unreachable) + 1, last});
+        record.add_missing({progress_.arrival_at(last_heard - Timing::unreachable) + 1, last});
     for (const auto& [source, lack] : late.settling.doubts().lacks)
-        progress_.of(key_, reader).add_missing({lack.after + 1, last});
+        record.add_missing({lack.after + 1, last});
     progress_.save(key_);
 }
 
@@ -388,7 +397,7 @@ void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
 void Delivery::begin_waiting(LateReader& reader, MonoTime now) {
     reader.waiting_since = now;
     reader.rule = decider_for(group_, reader).ordering(group_, reader);
-    reader.launch_asked = MonoTime::min();
+    reader.launch_asked = reader.link_asked = MonoTime::min();
     for (const ServedGroup* group : facts_.competing_groups(group_, reader)) {
         for (const auto& [guid, writer] : group->writers)
             reader.settling.ask(scope(reader, now), writer);

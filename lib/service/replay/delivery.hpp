@@ -120,6 +120,7 @@ class Delivery {
     // Applies the records of a reader that was served before, and opens its windows.
     void recognize(LateReader& reader, MonoTime now);
     void recognize_by_other_groups(LateReader& reader) const;
+    void await_link(LateReader& reader, MonoTime now) const;
     // For a reader that a dead daemon may have served before this one started; see FormerOwners.
     void await_predecessor(LateReader& reader, MonoTime now) const;
     // Keeps in the reader's record what the next run has to resolve. True: the record has changed.
@@ -134,6 +135,7 @@ class Delivery {
     void reopen(LateReader& reader, MonoTime now);
     [[nodiscard]] bool is_left_to_other(LateReader& reader, MonoTime now);
     [[nodiscard]] Circumstances circumstances(const LateReader& reader, MonoTime now) const;
+    [[nodiscard]] bool probe_link(LateReader& reader, MonoTime now);
     [[nodiscard]] Waiting wait_and_probe(LateReader& reader,
                                          const Circumstances& known,
                                          MonoTime now);

@@ -16,6 +16,8 @@ namespace {
 
 // A writer sends a history of this size without waiting for acknowledgements.
 constexpr std::uint64_t small_history = 64U << 10U;
+// The answer to a probe raises no event at once, so a round that waits for it polls.
+constexpr Duration link_poll_interval = std::chrono::milliseconds{5};
 
 std::string summary_of(const Decision& decision) {
     std::vector<std::string> parts;
@@ -43,6 +45,16 @@ bool needs_tail(const LateReader& reader, const Siblings& readers) {
     const auto is_relayed = [](const auto& share) { return !share.second.relayed.empty(); };
     return (readers.size() > 1 && reader.shares_position()) ||
            std::ranges::any_of(reader.round.input().shares, is_relayed);
+}
+
+// The later arrivals may be newer than what the reader is sent, although no verdict has shown that.
+// Repeats are the newest values, and the tail is not compared with other writers' values.
+Arrival unjudged_newer_after(const LateReader& reader) {
+    const RoundInput& input = reader.round.input();
+    if (input.rule.drops_older() || !(reader.decision.has_history || reader.is_open()))
+        return store::max_arrival;
+    if (reader.is_open() && input.has_heard_rivals()) return 0;
+    return input.range().last;
 }
 
 Event order_unverified(const LateReader& reader, std::string writer, std::string effect) {
@@ -215,9 +227,29 @@ Circumstances Delivery::circumstances(const LateReader& reader, MonoTime now) co
     return result;
 }
 
-// Launches are probed after all other waits, so that their answer is fresh when samples are sent.
+// A value that is sent into a failed link arrives after the outage, when it may be outdated. So a
+// remote reader must have been heard just now, except for an urgent repeat. True: the round waits.
+bool Delivery::probe_link(LateReader& reader, MonoTime now) {
+    if (reader.location.is_on_this_machine() || !wants_newest(group_, reader) ||
+        !reader.settling.round_doubts().order.sent.empty())
+        return false;
+    const MonoTime heard = facts_.last_heard(reader);
+    if (reader.link_asked == MonoTime::min()) {
+        if (heard > now - Timing::probe_answer) return false;
+        reader.link_asked = now;
+        actions_.emplace_back(action::Monitor{reader.data.guid.prefix, now});
+    }
+    // By the timeout the reader counts as unreachable, and the round waits for its link.
+    return heard < reader.link_asked && now < after(reader.link_asked, 2 * Timing::unreachable);
+}
+
+// The link and launches are probed after all other waits, so that their answers are fresh when
+// samples are sent.
 Waiting Delivery::wait_and_probe(LateReader& reader, const Circumstances& known, MonoTime now) {
     const Waiting waiting = must_wait(known, now);
+    if ((waiting.reason == Wait::nothing || waiting.reason == Wait::launch) &&
+        probe_link(reader, now))
+        return {Wait::announcement, after(now, link_poll_interval)};
     if (waiting.reason == Wait::launch && waiting.until == MonoTime::max()) {
         for (const Guid& source : facts_.awaited_launches(group_, reader, MonoTime::max()))
             actions_.emplace_back(action::ProbeLaunch{source.prefix});
@@ -291,8 +323,7 @@ void Delivery::start_deciding(LateReader& reader, MonoTime now) {
         (reader.request.is_resend_only || repeats_before_outage(reader) ||
          (reader.shares_position() && readers_.size() > 1)) &&
         reader.needs_repeats() && !reader.rule.drops_older();
-    if (reader.request.is_resend_only)
-        reader.request.sibling_since = oldest_sibling_with_depth(reader, readers_);
+    reader.request.sibling_since = oldest_sibling_with_depth(reader, readers_);
     const std::uint64_t samples_taken = context_.groups.samples_taken(group_.meta.key.topic);
     const ReaderScope around = scope(reader, now);
     reader.settling.begin_search(around, samples_taken);
@@ -363,10 +394,7 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
     if (decision.resent > 0 && reader.resend_reason.empty())
         reader.resend_reason = resend_beside_writer;
     if (!decision.repeats.empty()) reader.resend_reason = resend_after_reordering;
-    // Repeats are the newest values, so only later arrivals can be newer.
-    if (decision.has_history || reader.is_open())
-        decision.unordered_after =
-            std::min(decision.unordered_after, reader.round.input().newer_after());
+    decision.unordered_after = std::min(decision.unordered_after, unjudged_newer_after(reader));
     State next =
         decision.owed.empty() && reader.request.is_resend_only ? State::done : State::decided;
     // A HEARTBEAT would end the reader's history, so none is sent while it may be empty.
@@ -415,8 +443,9 @@ void Delivery::give_numbers() {
         share.reader = reader->data.guid;
         ArrivalSet missing = reader->unsent();
         share.owed = reader->decision.owed.ranges();
-        share.open = reader->tail().ranges();
-        progress_.note_open_tail(key_, reader->tail());
+        const ArrivalSet tail = reader->tail();
+        share.open = tail.ranges();
+        progress_.note_open_tail(key_, tail);
         share.largest_payload = reader->decision.largest_payload;
         share.ends_sets = reader->data.qos.presentation.coherent_access &&
                           !discovery::peer_facts(reader->data.vendor).ignores_coherent_sets;

@@ -97,7 +97,7 @@ bool was_live_with(const PublisherLife& life, const LateReader& reader) {
 WriterState recorded_state(const ServedGroup& group,
                            const Publisher& publisher,
                            const LateReader& reader) {
-    WriterState state{group.handle, group.last_written};
+    WriterState state{group.handle, group.last_written, group.last_expiring};
     state.is_copy = publisher.origin == Publisher::Origin::copied;
     state.copied_through = publisher.copied_through;
     state.has_other_type = have_other_type_hash(group.replay.qos, reader.data.qos);
@@ -175,8 +175,10 @@ LateReader DomainFacts::describe(const ServedGroup& group,
             late.precedes_daemon ? started_ : std::max(late.present_since, owner->found);
     }
     // A reader on another host hears the writers there before the daemon has discovered it.
-    if (!late.location.is_local)
-        late.present_since = std::min(late.present_since, now.mono - Timing::endpoint_discovery);
+    if (late.location.is_local) return late;
+    late.present_since = std::min(late.present_since, now.mono - Timing::endpoint_discovery);
+    late.is_on_returned_host =
+        now.mono < after(from_.reachability.returned(late.location.host), Timing::unreachable);
     return late;
 }
 
@@ -205,6 +207,11 @@ Precedence DomainFacts::precedence(const ServedGroup& group,
     };
     return from_.peers.judge(
         group, reader.data, reader.appeared, reader.left_to, is_unreachable, now);
+}
+
+MonoTime DomainFacts::last_heard(const LateReader& reader) const {
+    const discovery::RemoteParticipant* owner = from_.replay.spdp().find(reader.data.guid.prefix);
+    return owner == nullptr ? MonoTime::min() : owner->heard;
 }
 
 std::string DomainFacts::describe_daemon(const GuidPrefix& daemon) const {
@@ -461,7 +468,10 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
         decider_for(group, reader).has_windows())
         result.ended_unseen = MonoTime::min();
     if (!result.is_live && decider_for(group, reader).has_windows()) {
-        if (may_have_met_unseen(life, reader)) result.ended_unseen = life.ended;
+        const bool has_ended_earlier = life.ended == MonoTime::min() && !life.was_live_before_start;
+        if (may_have_met_unseen(life, reader) &&
+            (!has_ended_earlier || reader.settling.may_be_unsettled(source)))
+            result.ended_unseen = life.ended;
         result.was_beside_reader = result.ended_unseen && was_cut_off_with(life, reader);
         const bool has_matched_unseen =
             result.ended_unseen || (reader.precedes_daemon && result.is_heard);

@@ -29,6 +29,7 @@ void HistorySearch::add(const ReaderScope& scope) {
     // Only another writer's sample can be newer although it arrived earlier.
     const bool needs_all = !input.is_resend_only || !input.moved.empty() ||
                            !input.gaps.evictable.empty() || input.has_contested_disposes() ||
+                           input.has_heard_rivals() ||
                            (input.rule.drops_older() && input.writers.size() > 1);
     survey_next_ = survey_start_ = std::min(survey_start_, needs_all ? 0 : range.first);
 }

@@ -48,11 +48,12 @@ void add_unheard(const ReaderScope& scope, RoundInput& input) {
     }
     if (!until) return;
     input.gaps.unheard_after = std::max(scope.progress.arrival_at(*until), input.backlog.last);
-    // A silent writer may have replaced its own part.
-    for (const auto& [writer, pair] : reader.settling.pairs()) {
-        if (input.rule.is_per_writer && pair.answer() == Pair::Answer::none &&
-            reader.settling.unheard().unanswered().contains(writer))
-            input.writers[pair.traits.source].ended_unseen = until;
+    // A writer that has not answered since the outage may have replaced its own part.
+    const auto& unanswered = reader.settling.unheard().unanswered();
+    for (auto& [source, state] : input.writers) {
+        if (input.rule.is_per_writer &&
+            (unanswered.contains(source) || unanswered.contains(state.endpoint)))
+            state.ended_unseen = until;
     }
 }
 
@@ -66,15 +67,18 @@ void add_writers(const ReaderScope& scope, const ServedGroup& group, RoundInput&
         if (state.last_heard != MonoTime::min())
             state.live_through = scope.progress.arrival_at(state.last_heard);
         if (state.is_heard) {
-            const bool has_heard_all =
-                state.heard_after == 0 || reader.entry == LateReader::Entry::returned;
+            const bool has_heard_all = state.heard_after == 0 ||
+                                       reader.entry == LateReader::Entry::returned ||
+                                       (state.has_ended && may_keep_history(group, source));
             // Any writer sends a new reader the samples that the daemon has not acknowledged yet.
             const MonoTime since = reader.present_since - Timing::first_acknowledgement;
             state.heard_after = has_heard_all ? 0 : scope.progress.arrival_at(since);
             input.reader.has_other_input = true;
         }
-        // The daemon that was to serve the reader may have done so before it failed.
-        if (reader.left_to != unknown_prefix && input.rule.drops_older()) {
+        // Another daemon may have served the reader, in this one's place or before its start.
+        const bool may_be_served =
+            reader.left_to != unknown_prefix || reader.created_before != MonoTime::min();
+        if (may_be_served && input.rule.drops_older()) {
             state.heard_after = 0;
             input.reader.has_other_input = true;
         }

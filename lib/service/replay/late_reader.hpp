@@ -67,6 +67,7 @@ struct LateReader {
     MonoTime created_before{MonoTime::min()};
     bool knew_earlier_run{false};         // under the daemon's present identity
     bool was_cut_off{false};              // so its writers may have to discover it again
+    bool is_on_returned_host{false};      // all leases of its host had expired until just now
     bool has_other_type{false};           // its ROS 2 type hash differs from that of the samples
     bool ignores_vendor_policies{false};  // it accepts a requested one only from its own vendor
     OrderingRule rule;
@@ -87,6 +88,7 @@ struct LateReader {
     MonoTime left_until{MonoTime::min()};
     // When the launches of the sources that it would get were probed. min(): not in this round.
     MonoTime launch_asked{MonoTime::min()};
+    MonoTime link_asked{MonoTime::min()};  // likewise for the reader's own participant
 
     Settling settling;
     Request request;
@@ -100,6 +102,7 @@ struct LateReader {
     bool has_replay{false};       // the daemon may have sent it samples
     std::uint64_t resent{0};      // samples
     std::string_view resend_reason;
+    MonoTime delivered{MonoTime::min()};  // when it last acknowledged a round
     MonoTime progress_due{MonoTime::max()};
 
     [[nodiscard]] bool is_daemon() const { return daemon_run.has_value(); }

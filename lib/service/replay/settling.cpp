@@ -108,7 +108,8 @@ void Settling::restore(const ReaderScope& scope,
                        const Guid& source,
                        const Covered& known) {
     const WriterState state = scope.facts.writer_state(group, source, scope.reader);
-    const std::optional<Arrival> after = known.unconfirmed_after(source);
+    std::optional<Arrival> after = known.unconfirmed_after(source);
+    if (!after) after = known.unconfirmed_after(state.endpoint);
     if (after && *after != store::max_arrival) doubts_.add(source, {*after}, resend_after_restart);
     // The writer has come and gone in this run, before the daemon has found the reader again.
     if (known.is_there() && scope.decider().has_windows() && !state.is_live &&
@@ -221,10 +222,10 @@ void Settling::on_matched(const ReaderScope& scope, const SourceWriter& writer) 
         unheard_.suspect(guid);
         unheard_.on_outage(scope.reader.appeared);
     }
-    // The last run may have served the reader in place of a remote writer that it took for ended.
+    // The last run may have served the reader without regard to a remote writer, which it took for
+    // ended or had not discovered.
     const bool is_back = was_served_earlier_ && served_ == MonoTime::min() &&
-                         !writer.location.is_local && writer.appeared != MonoTime::min() &&
-                         scope.group.authors.contains(writer.source);
+                         !writer.location.is_local && writer.appeared != MonoTime::min();
     if (is_back) served_ = scope.group.opened;
     if (scope.group.authors.contains(writer.source)) release_kept_back();
     // The reader may have discovered the writer before the daemon did; see check_backlogs().
@@ -483,6 +484,7 @@ bool Settling::has_empty_writer(const ReaderScope& scope) const {
         for (const auto& [guid, writer] : group->writers) {
             const auto pair = pairs_.find(guid);
             if (pair != pairs_.end() && !pair->second.has_ended() &&
+                pair->second.answer() != Pair::Answer::none &&
                 !group->authors.contains(writer.source))
                 return true;
         }
@@ -593,10 +595,30 @@ void Settling::step(const ReaderScope& scope) {
             probes_.emplace_back(action::Monitor{scope.reader.data.guid.prefix, scope.now});
         gather_evidence(scope, writer, end_of(pair.window(), known));
     }
+    monitor_for_repeat(scope);
     if (former_owners_.take_expired(scope.now) && scope.reader.has_replay)
         doubts_.order.may_be_rejected = true;
     check_backlogs(scope);
     drop_obsolete(scope);
+}
+
+// A repeat must not overwrite what a writer on the reader's host has written in an outage. So the
+// link is probed while a window can still lead to a repeat. The window after an outage is exempt,
+// because on a slow link each probe would open it again.
+void Settling::monitor_for_repeat(const ReaderScope& scope) {
+    MonoTime until = MonoTime::min();
+    bool has_writer_beside = false;
+    for (const auto& [writer, pair] : pairs_) {
+        if (pair.has_ended() || pair.answer() == Pair::Answer::none) continue;
+        has_writer_beside = has_writer_beside || is_beside_remote_reader(scope, pair);
+        if (pair.is_active() && pair.window().may_reorder() && !pair.window().is_outage &&
+            can_compete(scope, pair.traits.source))
+            until = std::max(until, pair.next_deadline(scope.timing));
+    }
+    if (has_writer_beside && until > scope.now && !is_reader_silent())
+        probes_.emplace_back(
+            action::Monitor{scope.reader.data.guid.prefix,
+                            std::min(until, after(scope.now, Timing::periodic_repair))});
 }
 
 // Forgets what concerns ended writers and sources without stored samples.

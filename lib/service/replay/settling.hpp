@@ -64,6 +64,12 @@ class Settling {
         if (receipt.from <= receipt.until || !receipts_.contains(source))
             receipts_[source] = receipt;
     }
+    // See may_have_overheard_history().
+    void on_history_overheard() {
+        assumption_ =
+            "the reader was created while a reader of depth 1 in the same Cyclone DDS process was "
+            "served";
+    }
     // See FormerOwners.
     void on_former_owner(MonoTime lease_end) { former_owners_.note_lease_end(lease_end); }
     void on_frame_sent(const std::string& frame, const Guid& source) { frames_[frame] = source; }
@@ -75,7 +81,7 @@ class Settling {
     // When the round has waited long enough for the answers, and with `catches_up` for the samples
     // that they name.
     [[nodiscard]] MonoTime answers_until(const ReaderScope& scope, bool catches_up) const;
-    // Whether a writer that matches the reader is live, and has not written yet.
+    // Whether a writer that matches the reader answers, and has not written yet.
     [[nodiscard]] bool has_empty_writer(const ReaderScope& scope) const;
     // The wait is over, and the round takes over what the reader may lack.
     void begin_search(const ReaderScope& scope, std::uint64_t samples_taken);
@@ -105,6 +111,10 @@ class Settling {
     }
     // Whether any group of the topic had served the reader before this match.
     [[nodiscard]] bool has_record() const { return has_record_; }
+    // False: the reader's record shows that no outage has hidden the end of the source from it.
+    [[nodiscard]] bool may_be_unsettled(const Guid& source) const {
+        return !has_record_ || unsettled_.contains(source);
+    }
     [[nodiscard]] bool is_reader_silent() const { return silent_since_ != MonoTime::max(); }
     [[nodiscard]] bool has_open_window() const;
     // Whether the history of a live writer may still follow the values of those sources, or has.
@@ -137,6 +147,7 @@ class Settling {
     void ask_cut_off_writers(const ReaderScope& scope, const Outage& outage);
     void note_autodispose(const ReaderScope& scope, const Pair& pair, MonoTime heard);
     void release_kept_back();
+    void monitor_for_repeat(const ReaderScope& scope);
     void check_backlogs(const ReaderScope& scope);
     void note_short_outage(const ReaderScope& scope, const Outage& outage);
     void take_ended_competitors(const ReaderScope& scope);

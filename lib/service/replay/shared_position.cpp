@@ -42,10 +42,21 @@ bool has_stricter_sibling(const LateReader& reader, const Siblings& readers) {
            });
 }
 
+bool may_have_overheard_history(const LateReader& reader, const Siblings& readers) {
+    return reader.shares_position() && !reader.rule.drops_older() &&
+           std::ranges::any_of(readers, [&](const auto& entry) {
+               const LateReader& sibling = entry.second;
+               return sibling.rule.drops_older() && (sibling.state == LateReader::State::sending ||
+                                                     sibling.delivered > reader.created);
+           });
+}
+
 MonoTime oldest_sibling_with_depth(const LateReader& reader, const Siblings& readers) {
     MonoTime since = MonoTime::max();
     for (const auto& [guid, sibling] : readers) {
-        if (reader.shares_position() && sibling.wants_history())
+        const bool is_reached =
+            reader.request.is_resend_only || sibling.state != LateReader::State::done;
+        if (reader.shares_position() && sibling.wants_history() && is_reached)
             since = std::min(since, sibling.overwritable_since());
     }
     return since;

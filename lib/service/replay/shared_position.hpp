@@ -23,8 +23,11 @@ using Siblings = std::map<Guid, LateReader>;  // the readers of one delivery
 [[nodiscard]] bool is_sibling_in_round(const LateReader& reader, const Siblings& readers);
 // Whether a resend of the reader's older samples would reach a sibling that keeps only one value.
 [[nodiscard]] bool has_stricter_sibling(const LateReader& reader, const Siblings& readers);
-// Since when a sibling exists at which a resend to the reader can overwrite a value. max(): none
-// does.
+// Whether the new reader may have taken the smaller history of such a sibling for its own. It then
+// shares the position, and the sibling's GAP takes the rest of its history from it.
+[[nodiscard]] bool may_have_overheard_history(const LateReader& reader, const Siblings& readers);
+// Since when a sibling exists at which the reader's round can overwrite a value. A resend reaches
+// all siblings, and a first round those that are still catching up. max(): there is none.
 [[nodiscard]] MonoTime oldest_sibling_with_depth(const LateReader& reader, const Siblings& readers);
 // Whether the reader's round can reach the sibling without being that sibling's round too.
 [[nodiscard]] bool may_overhear(const LateReader& sibling, const LateReader& reader);

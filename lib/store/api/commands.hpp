@@ -553,8 +553,8 @@ struct ListedSample {
     bool is_left{false};
     bool is_expired{false};     // by its LIFESPAN, or by a clock that may be wrong (Expiry)
     std::uint64_t instance{0};  // see number_of(); 0: not known
-    // The entry stands for this many values with consecutive arrival numbers, which agree in writer
-    // and `is_expired`. The other members describe the first.
+    // The entry stands for this many values with consecutive arrival and sequence numbers, which
+    // agree in writer and `is_expired`. The other members describe the first.
     std::uint32_t run{1};
 
     [[nodiscard]] Arrival last_arrival() const { return arrival + run - 1; }

@@ -60,7 +60,8 @@ std::uint32_t run_from(const SegmentTable& segments,
     for (; run < command.max_run && first + run != index.end_position(); ++run) {
         const SampleIndex::Entry& entry = index.at(first + run);
         if (entry.dead || entry.log != log || entry.arrival != listed.arrival + run ||
-            entry.arrival > command.to || (entry.flags & sample_flag::lifecycle_mask) != 0 ||
+            entry.number.value != listed.id.number.value + run || entry.arrival > command.to ||
+            (entry.flags & sample_flag::lifecycle_mask) != 0 ||
             is_over(segments, group, index, entry, command.now) != listed.is_expired)
             break;
     }

@@ -297,10 +297,11 @@ class DayRules {
                              {publisher.life.from - time_to_rediscover, until});
     }
 
-    // The link drops just after the subscriber's start. Its host's daemon cannot tell whether the
-    // other one has served it, and waits, because a second replay would bring older values.
+    // The link drops just after the subscriber's start, while the other host's daemon may wait 2 s
+    // for a crashed publisher. Its own host's daemon cannot tell whether the other one has served
+    // it, and waits, because a second replay would bring older values.
     [[nodiscard]] bool is_left_in_doubt(const EndpointLife& subscriber) const {
-        const Period start{subscriber.life.from, subscriber.life.from + 1s};
+        const Period start{subscriber.life.from, subscriber.life.from + 2s + time_to_record};
         return plan_.has_daemon[0] && plan_.has_daemon[1] &&
                std::ranges::any_of(timeline_.link_down, [&](const Period& outage) {
                    return start.contains({outage.from, outage.from});

@@ -29,8 +29,9 @@ void add_owed(const store::ListedSample& sample, const Round& round, Decision& d
         (share != nullptr && share->held.contains(sample.id.number)))
         ++decision.resent;
     const WriterState& writer = round.writer(sample.id.writer);
+    if (round.follows_heard_value(sample)) decision.unordered_after = 0;
     if (writer.ended_unseen) decision.unverified = sample.id.writer;
-    if (writer.has_copies() && sample.arrival > writer.restarted_after) decision.late.note(sample);
+    if (sample.arrival > writer.restarted_after) decision.late.note(sample);
 }
 
 void add_repeat(const store::ListedSample& sample, const Round& round, Decision& decision) {
@@ -45,13 +46,15 @@ void add_skipped(const store::ListedSample& sample,
                  const Round& round,
                  Decision& decision) {
     const RoundInput& input = round.input();
-    if (decision.has_history && !input.rule.drops_older())
+    if (decision.has_history && !input.rule.drops_older() && round.may_follow_chosen(sample))
         decision.unordered_after = std::min(decision.unordered_after, sample.arrival - 1);
     if (verdict == Verdict::withheld && input.share(sample.id.writer) == nullptr)
         decision.withheld.try_emplace(sample.id.writer, sample.arrival - 1);
-    if (verdict == Verdict::missed || (verdict == Verdict::foreign && round.is_doubted(sample)))
-        decision.kept_back.try_emplace(sample.id.writer, Lack{sample.arrival - 1})
-            .first->second.through = sample.id.number;
+    if (verdict == Verdict::missed || (verdict == Verdict::foreign && round.is_doubted(sample))) {
+        const Lack first{sample.arrival - 1, sample.id.number};
+        Lack& lack = decision.kept_back.try_emplace(sample.id.writer, first).first->second;
+        lack.through = std::max(lack.through, sample.id.number);
+    }
     if (verdict == Verdict::deferred) decision.deferred.add(arrivals_of(sample));
     if (verdict != Verdict::live_writer) return;
     const Guid& sender = *round.live_sender(sample);

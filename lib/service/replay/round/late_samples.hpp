@@ -22,17 +22,30 @@ class LateSamples {
     void note(const store::ListedSample& sample) {
         Source& source = sources_[sample.id.writer];
         const SequenceNumber number = sample.id.number;
-        if (number > next(source.last)) source.gaps.emplace(number, sample.arrival);
-        source.last = std::max(source.last, number);
-        if (const auto gap = source.gaps.upper_bound(number); gap != source.gaps.end())
-            late_.push_back({sample.id, sample.arrival, gap->second});
+        if (number > next(source.last))
+            source.gaps.push_back({number, sample.arrival, sample.source_timestamp});
+        source.last = std::max(source.last, SequenceNumber{number.value + sample.run - 1});
+        if (source.gaps.empty() || source.gaps.back().number <= number) return;
+        const GapEnd& successor =
+            *std::ranges::upper_bound(source.gaps, number, {}, &GapEnd::number);
+        // A writer that has restarted uses the lower numbers for later samples.
+        if (sample.source_timestamp > successor.written) return;
+        for (std::uint32_t nth = 0; nth < sample.run; ++nth)
+            late_.push_back({{sample.id.writer, {number.value + nth}},
+                             sample.arrival + nth,
+                             successor.arrival});
     }
     [[nodiscard]] const std::vector<Entry>& all() const { return late_; }
 
   private:
+    struct GapEnd {  // the sample that follows a gap
+        SequenceNumber number;
+        Arrival arrival{0};
+        Timestamp written{invalid_timestamp};
+    };
     struct Source {
         SequenceNumber last{};
-        std::map<SequenceNumber, Arrival> gaps;  // the sample that follows each
+        std::vector<GapEnd> gaps;  // ascending
     };
     std::map<Guid, Source> sources_;
     std::vector<Entry> late_;

@@ -10,6 +10,7 @@ Round::Round(RoundInput input, NewestValues known)
     : input_(std::move(input)), newest_(std::move(known)), held_(input_.sparse_writers) {
     for (const SampleId& id : input_.gaps.unstored)
         newest_.note_unstored(id);
+    has_heard_rivals_ = input_.has_heard_rivals();
     has_live_history_ =
         input_.writers.size() > 1 && std::ranges::any_of(input_.shares, [](const auto& one) {
             return !one.second.history.empty();
@@ -23,7 +24,7 @@ void Round::survey(std::span<const store::ListedSample> page, bool is_own) {
     // A history's reader gets older values too, so values are compared only for these reasons.
     const bool compares = drops_older || input_.repeats_at_once || !input_.reader.doubts.empty() ||
                           input_.gaps.has_lost_values() || input_.gaps.unheard_after != 0 ||
-                          input_.has_contested_disposes();
+                          input_.has_contested_disposes() || has_heard_rivals_;
     for (const store::ListedSample& sample : page) {
         count_stored(sample, is_own);
         if (is_own && input_.is_requested && is_value(sample)) contested_.survey(sample, input_);
@@ -81,7 +82,7 @@ void Round::note_overwritten(const std::map<Guid, store::ReplacedInstances>& sou
 }
 
 void Round::note_chosen(const store::ListedSample& sample) {
-    if (input_.repeats_at_once && !input_.shares.empty() && is_value(sample))
+    if (tracks_chosen() && is_value(sample))
         chosen_[input_.rule.series_of(sample.instance, sample.id.writer)] = value_of(sample);
     // Under KEEP_LAST, a single writer's samples are stored in the order in which it wrote them.
     const bool is_ordered = input_.writers.size() < 2 && input_.gaps.evicts;
@@ -94,6 +95,11 @@ void Round::note_chosen(const store::ListedSample& sample) {
 bool Round::follows_chosen(const store::ListedSample& sample) const {
     const auto last = chosen_.find(input_.rule.series_of(sample.instance, sample.id.writer));
     return last != chosen_.end() && input_.rule.needs_repeat(value_of(sample), last->second);
+}
+
+bool Round::may_follow_chosen(const store::ListedSample& sample) const {
+    return !tracks_chosen() ||
+           chosen_.contains(input_.rule.series_of(sample.instance, sample.id.writer));
 }
 
 // --- events
@@ -205,9 +211,12 @@ bool Round::may_be_evicted(const Guid& source, std::uint64_t instance) const {
     const WriterShare* const share = input_.share(source);
     if (share == nullptr) return is_overwritten || !known_early_.contains(source);
     const std::int64_t stored = stored_of_held_.contains(source) ? stored_of_held_.at(source) : 0;
-    // A writer that holds nothing now may have sent the value before it dropped it.
-    return is_overwritten &&
-           (share->held.empty() || stored <= share->held.last.value - share->held.first.value);
+    // The reader may have the value from before the writer dropped it, or restarted without it.
+    const WriterState& state = writer(source);
+    const bool has_restarted =
+        state.restarted_after != 0 && state.restarted_after >= state.heard_after;
+    return is_overwritten && (share->held.empty() || has_restarted ||
+                              stored <= share->held.last.value - share->held.first.value);
 }
 
 ArrivalSet Round::contested() const {
@@ -227,7 +236,8 @@ bool Round::outdates_evicted(const store::ListedSample& sample, const Guid& sour
     const WriterState& evicted = writer(source);
     WallTime written = evicted.group_written;
     if (const auto named = overwritten_.find(source); named != overwritten_.end())
-        written = std::min(written, named->second.written(sample.instance));
+        written = std::min(
+            written, std::max(named->second.written(sample.instance), evicted.group_expiring));
     const auto is_later = [&](const OrderedValue& one) {
         return writer(one.id.writer).group == evicted.group ||
                to_wall_time(one.order.written) > written;
@@ -284,6 +294,19 @@ bool Round::is_write_dispose(const store::ListedSample& sample) const {
 
 bool Round::is_replaced(const store::ListedSample& sample) const {
     return newest_.outdates(input_.rule, sample.instance, value_of(sample), store::max_arrival);
+}
+
+bool Round::follows_heard_value(const store::ListedSample& sample) const {
+    if (!has_heard_rivals_) return false;
+    const OrderedValue value = value_of(sample);
+    return newest_.has(sample.instance, [&](const OrderedValue& other) {
+        const bool is_judged_later =
+            writer(other.id.writer).group == writer(sample.id.writer).group &&
+            other.order.received > std::max(sample.arrival, value.order.received);
+        return !is_judged_later &&
+               input_.heard_after(other.id.writer) < std::max(other.order.received, Arrival{1}) &&
+               input_.rule.outdates(other, value);
+    });
 }
 
 bool Round::is_outdated(const store::ListedSample& sample, bool comes_last) const {

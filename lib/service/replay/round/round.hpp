@@ -55,6 +55,8 @@ class Round {
     [[nodiscard]] bool is_value(const store::ListedSample& sample) const;
     // With RoundInput::repeats_at_once: whether the sample must follow an older one of this round.
     [[nodiscard]] bool follows_chosen(const store::ListedSample& sample) const;
+    // Whether this round may send an older value of the sample's instance.
+    [[nodiscard]] bool may_follow_chosen(const store::ListedSample& sample) const;
     // Whether a settling window has left in doubt that the reader got the sample.
     [[nodiscard]] bool is_doubted(const store::ListedSample& sample) const;
     // Whether the sample's source has moved between groups, and the other group serves the sample.
@@ -70,6 +72,9 @@ class Round {
     [[nodiscard]] bool is_write_dispose(const store::ListedSample& sample) const;
     // Whether the round knows a newer value of the sample's instance.
     [[nodiscard]] bool is_replaced(const store::ListedSample& sample) const;
+    // Whether the reader may have a newer value from another writer, which the search does not
+    // judge after the sample.
+    [[nodiscard]] bool follows_heard_value(const store::ListedSample& sample) const;
     // Whether the reader takes only the newest value, and may have a newer one when the sample
     // arrives. `comes_last`: the sample is sent after the rest of the round.
     [[nodiscard]] bool is_outdated(const store::ListedSample& sample,
@@ -85,6 +90,9 @@ class Round {
   private:
     void count_stored(const store::ListedSample& sample, bool is_own);
     void note_known(const Guid& source);
+    [[nodiscard]] bool tracks_chosen() const {
+        return input_.repeats_at_once && !input_.shares.empty();
+    }
     [[nodiscard]] WriterState& update(const Guid& source);
     [[nodiscard]] bool precedes_restart(const store::ListedSample& sample) const;
     [[nodiscard]] bool is_held(const store::ListedSample& sample, SequenceRange announced) const;
@@ -93,6 +101,7 @@ class Round {
 
     RoundInput input_;
     bool has_live_history_{false};  // one of several writers sends the reader a history
+    bool has_heard_rivals_{false};  // see RoundInput
 
     // From the survey.
     NewestValues newest_;

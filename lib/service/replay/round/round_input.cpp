@@ -35,16 +35,16 @@ ArrivalRange RoundInput::range() const {
     return span_of(span, {order.is_only_sent() ? order.first_sent : 0, store::max_arrival});
 }
 
-Arrival RoundInput::newer_after() const {
-    if (rule.drops_older()) return store::max_arrival;
-    Arrival after = reader.missing.empty() ? store::max_arrival : reader.missing.last();
-    if (writers.size() < 2) return after;
-    // Arrival numbers do not order the values of several writers.
-    for (const auto& [source, state] : writers) {
-        const bool sends_history = share(source) != nullptr && !share(source)->history.empty();
-        after = std::min(after, sends_history ? 0 : state.heard_after);
-    }
-    return after;
+Arrival RoundInput::heard_after(const Guid& source) const {
+    const WriterShare* const sent = share(source);
+    return sent != nullptr && !sent->history.empty() ? 0 : writer(source).heard_after;
+}
+
+bool RoundInput::has_heard_rivals() const {
+    return !rule.drops_older() && !rule.is_for_daemon && writers.size() > 1 &&
+           std::ranges::any_of(writers, [this](const auto& one) {
+               return heard_after(one.first) != store::max_arrival;
+           });
 }
 
 // A writer that sends the reader its whole history counts too, because it may end during the round.
@@ -58,7 +58,7 @@ bool RoundInput::needs_survey() const {
     if ((repeats_at_once && !shares.empty()) || !reader.doubts.order.empty() ||
         !sparse_writers.empty() || !moved.empty() || gaps.has_lost_values() ||
         gaps.unheard_after != 0 || has_contested_disposes() || !reader.contested.empty() ||
-        reader.contestable_through != 0)
+        reader.contestable_through != 0 || has_heard_rivals())
         return true;
     const auto is_misread = [](const auto& share) { return !share.second.operations_understood; };
     return rule.drops_older() && (writers.size() > 1 || reader.has_other_input || rule.is_one_map ||
@@ -73,7 +73,7 @@ bool RoundInput::judges_runs_alike(ArrivalRange span) const {
            reader.acknowledged.empty() && reader.released.empty() && reader.held.ranges.empty() &&
            std::ranges::all_of(shares, [](const auto& one) { return one.second.empty(); }) &&
            std::ranges::none_of(writers, [this](const auto& one) {
-               return one.second.is_observed || one.second.has_copies() ||
+               return one.second.is_observed ||
                       (rule.is_for_daemon && one.second.restarted_after != 0);
            });
 }

@@ -43,6 +43,7 @@ struct ReaderHistory {
 struct WriterState {
     GroupHandle group{0};
     WallTime group_written{};          // see ServedGroup::last_written
+    WallTime group_expiring{};         // see ServedGroup::last_expiring
     bool is_live{false};               // false also for a writer that does not answer probes
     bool is_copy{false};               // the samples came from a router or another daemon
     bool is_foreign{false};            // the reader could not have discovered the writer
@@ -73,7 +74,6 @@ struct WriterState {
     Overtaken overtaken{};
     Guid endpoint{};  // see Publisher::endpoint
 
-    [[nodiscard]] bool has_copies() const { return is_copy || copied_through.value > 0; }
     [[nodiscard]] bool is_disposed_by_reader() const {
         return has_ended && disposed_after != store::max_arrival;
     }
@@ -145,8 +145,10 @@ struct RoundInput {
     [[nodiscard]] const WriterShare* share(const Guid& source) const;
     // The arrivals that the round may send. Empty if `first` exceeds `last`.
     [[nodiscard]] ArrivalRange range() const;
-    // Before a history arrives, the reader may have newer values among the arrivals after this one.
-    [[nodiscard]] Arrival newer_after() const;
+    // The reader may have the source's later arrivals from its writer, live or as a history.
+    [[nodiscard]] Arrival heard_after(const Guid& source) const;
+    // Whether a history may follow another writer's newer values at the reader.
+    [[nodiscard]] bool has_heard_rivals() const;
     // Whether another writer's value can keep alive an instance that a writer's end disposes.
     [[nodiscard]] bool has_contested_disposes() const;
     // Whether a verdict can depend on other samples, which Round::survey() must then see first.
