@@ -415,7 +415,10 @@ bool DomainFacts::has_unseen_writer(const LateReader& reader, bool counts_unhear
     });
 }
 
-bool DomainFacts::may_have_met_unseen(const PublisherLife& life, const LateReader& reader) const {
+bool DomainFacts::may_have_met_unseen(const Guid& source, const LateReader& reader) const {
+    const PublisherLife& life = from_.publishers.life_of(source);
+    const bool has_ended_earlier = life.ended == MonoTime::min() && !life.was_live_before_start;
+    if (has_ended_earlier && !reader.settling.may_be_unsettled(source)) return false;
     if (life.was_live_before_start && life.ended == MonoTime::min() &&
         (reader.precedes_daemon || reader.was_served_before()))
         return true;
@@ -468,10 +471,7 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
         decider_for(group, reader).has_windows())
         result.ended_unseen = MonoTime::min();
     if (!result.is_live && decider_for(group, reader).has_windows()) {
-        const bool has_ended_earlier = life.ended == MonoTime::min() && !life.was_live_before_start;
-        if (may_have_met_unseen(life, reader) &&
-            (!has_ended_earlier || reader.settling.may_be_unsettled(source)))
-            result.ended_unseen = life.ended;
+        if (may_have_met_unseen(source, reader)) result.ended_unseen = life.ended;
         result.was_beside_reader = result.ended_unseen && was_cut_off_with(life, reader);
         const bool has_matched_unseen =
             result.ended_unseen || (reader.precedes_daemon && result.is_heard);

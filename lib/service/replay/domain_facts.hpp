@@ -94,8 +94,7 @@ class DomainFacts final : public DeliveryFacts {
                                     const LateReader& reader) const;
     // Whether a writer that has ended, or seems to, may have sent the reader its history while the
     // daemon was down or cut off.
-    [[nodiscard]] bool may_have_met_unseen(const PublisherLife& life,
-                                           const LateReader& reader) const;
+    [[nodiscard]] bool may_have_met_unseen(const Guid& source, const LateReader& reader) const;
     // Whether such a writer was on the reader's host when the link to that host failed.
     [[nodiscard]] bool was_cut_off_with(const PublisherLife& life, const LateReader& reader) const;
     [[nodiscard]] bool may_have_matched_before_start(const Window& window,
