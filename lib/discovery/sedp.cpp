@@ -158,6 +158,14 @@ void Sedp::ask_for_writers(GuidPrefix prefix, MonoTime now, rtps::Outbox& outbox
     ask(prefix, outbox);
 }
 
+void Sedp::ask_for_readers(GuidPrefix prefix, MonoTime now, rtps::Outbox& outbox) {
+    for (const Announcements& one : announcements_) {
+        const EntityId announcer = one.topic.writer.id();
+        if (!announces_writers(announcer)) one.topic.reader.probe({prefix, announcer}, now, outbox);
+    }
+    ask(prefix, outbox);
+}
+
 std::optional<DirectMessages::Receiver> Sedp::receiver_of(const GuidPrefix& prefix) const {
     std::optional<DirectMessages::Receiver> receiver;
     const std::uint32_t has = endpoints_.endpoints_of(prefix);
@@ -347,6 +355,15 @@ bool Sedp::lacks_writers_of(const GuidPrefix& prefix) const {
         if (!announces_writers(announcer)) return false;
         const auto status = one.topic.reader.status({prefix, announcer});
         return status && (!status->heartbeat_seen || status->received < status->announced_last);
+    });
+}
+
+bool Sedp::lacks_readers_of(const GuidPrefix& prefix) const {
+    return std::ranges::any_of(announcements_, [&](const Announcements& one) {
+        const EntityId announcer = one.topic.writer.id();
+        if (announces_writers(announcer)) return false;
+        const auto status = one.topic.reader.status({prefix, announcer});
+        return status && status->received < status->announced_last;
     });
 }
 

@@ -99,6 +99,8 @@ class Sedp {
     void ask(GuidPrefix prefix, rtps::Outbox& outbox);
     // The same, and has it say how many writers it has announced.
     void ask_for_writers(GuidPrefix prefix, MonoTime now, rtps::Outbox& outbox);
+    // Likewise for its readers.
+    void ask_for_readers(GuidPrefix prefix, MonoTime now, rtps::Outbox& outbox);
 
     // See DirectMessages. A participant without SEDP gets nothing.
     void send_message(const GuidPrefix& to, Buffer text, MonoTime now, rtps::Outbox& outbox);
@@ -140,6 +142,8 @@ class Sedp {
     }
     // The participant has not said yet how many writers it announces, or some have not arrived.
     [[nodiscard]] bool lacks_writers_of(const GuidPrefix& prefix) const;
+    // The participant's last HEARTBEAT names announcements of readers that have not arrived.
+    [[nodiscard]] bool lacks_readers_of(const GuidPrefix& prefix) const;
 
     // The greatest number of our announcements of writers, and whether a participant's
     // announcements have arrived up to its own such number.

@@ -254,6 +254,10 @@ class Participant {
     void ask_for_writers(const GuidPrefix& prefix, MonoTime now) {
         sedp_.ask_for_writers(prefix, now, outbox_);
     }
+    // Likewise for Sedp::lacks_readers_of().
+    void ask_for_readers(const GuidPrefix& prefix, MonoTime now) {
+        sedp_.ask_for_readers(prefix, now, outbox_);
+    }
     // Whether a younger process has the owner's port, so that no ICMP error reveals its end.
     [[nodiscard]] bool replaced(const discovery::RemoteParticipant& owner) const;
     // NumberingRestarted was a mistake: the writer has dropped what it wrote last.

@@ -213,9 +213,14 @@ bool Model::may_seem_confined(std::size_t operation) const {
     if (writer.vendor != Vendor::fast_dds || (writer.is_remote && !has_two_daemons())) return false;
     for (std::size_t run = 0; run < scenario.writers.size(); ++run) {
         const Period life = outcome.writers[run].life;
+        // The writer may also end in the daemon's next downtime.
+        Time last_heard = life.to;
+        for (const Period& down : outcome.daemon_down) {
+            if (down.overlaps({life.to, life.to}) && !has_two_daemons()) last_heard = down.from;
+        }
         const auto ends_soon_after = [&](const Period& down) {
-            return life.from < down.to && down.to < life.to &&
-                   life.to < down.to + announcement_period;
+            return life.from < down.to && down.to < last_heard &&
+                   last_heard < down.to + announcement_period;
         };
         const bool is_same =
             run == scenario.operations[operation].writer ||

@@ -115,8 +115,8 @@ class Model {
     // Whether a writer that holds the operation ran at that time or later, for all the daemon can
     // know.
     [[nodiscard]] bool may_seem_alive(std::size_t operation, Time time) const;
-    // Whether the writer ended before a daemon that had just started heard its multicast
-    // announcement. Without one, a Fast DDS writer looks confined to the daemon's host.
+    // Whether the writer was last heard before a daemon that had just started could hear its
+    // multicast announcement. Without one, a Fast DDS writer looks confined to the daemon's host.
     [[nodiscard]] bool may_seem_confined(std::size_t operation) const;
 
     // Whether a daemon that started may have taken the writer for confined at first.

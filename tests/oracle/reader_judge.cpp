@@ -611,7 +611,11 @@ class ReaderJudge {
             const Time started = model_.outcome.readers[sibling].started;
             if (other.depth == keep_all || other.durability == Durability::volatile_kind)
                 return false;
-            return may_have_missed_newer(operation) ||
+            // A history reaches only a sibling that is still being served, and a resend any.
+            const bool is_reached = record_.started < started + time_to_rediscover ||
+                                    !model_.is_in_view(reader_, {started, record_.started}) ||
+                                    model_.may_seem_alive(operation, record_.started);
+            return (is_reached && may_have_missed_newer(operation)) ||
                    (other.depth == 1 && takes_history() && started < record_.started &&
                     record_.started < started + delivery_time &&
                     model_.written(operation) < record_.started);

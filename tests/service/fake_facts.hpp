@@ -56,6 +56,7 @@ struct Facts : DeliveryFacts {
     Precedence precedence(const ServedGroup&, const LateReader&, MonoTime) const override {
         return {};
     }
+    bool expects_siblings(const LateReader&) const override { return false; }
     MonoTime last_heard(const LateReader&) const override { return MonoTime::max(); }
     std::string describe_daemon(const GuidPrefix&) const override { return {}; }
     const rtps::ReplayWriter& replay_writer(const ServedGroup&) const override { return idle; }

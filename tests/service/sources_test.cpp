@@ -75,7 +75,7 @@ struct Run : test::ServiceContext {
         SampleMeta sample;
         sample.id.writer = guid;
         sample.source_timestamp = to_timestamp(now.wall);
-        publishers.on_sample(group, sample, transform_to(frame));
+        publishers.on_sample(group, sample, transform_to(frame), false);
     }
     void end(const Guid& guid, End how) {
         sources.remove_writer(group, guid, now.mono);

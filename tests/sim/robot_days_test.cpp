@@ -217,6 +217,9 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"a publisher starts just before a repeat", 9471},
         {"the link drops while a round waits for a crashed writer", 740385717},
         {"a remote publisher without a map has crashed, and still seems live", 706756911},
+        {"a frame comes as a copy while its crashed publisher still seems live", 151883069},
+        {"a new publisher's first frames wait for a fetch when a subscriber starts", 706757358},
+        {"a node creates a VOLATILE subscriber while the link is down", 740386983},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

@@ -55,7 +55,8 @@ struct SourceWriter {
     SequenceNumber last_unregister{};  // the greatest number of such an operation
     SequenceNumber stored_through{};   // an earlier run or copies have given the store these
     SequenceNumber last_skipped{};     // the end of the last gap above that
-    RelayedSamples relayed;            // in this run
+    SequenceNumber first_delayed{max_sequence_number};  // see DelayedSamples
+    RelayedSamples relayed;                             // in this run
     WriterSets sets;
     std::uint64_t lost_in_sets{0};  // samples of sets that were not whole
     SamplePace pace;

@@ -407,8 +407,8 @@ void SourceTable::on_overtaken(const Guid& source, Overtaken samples) {
         update(source, [&](Publisher& publisher) { publisher.overtaken = samples; });
 }
 
-WriteOrder SourceTable::on_write(const Guid& source, Timestamp written) {
-    const WriteOrder order{of(source).is_live() ? ++last_received_ : 0, written};
+WriteOrder SourceTable::on_write(const Guid& source, Timestamp written, bool is_copy) {
+    const WriteOrder order{of(source).is_live() && !is_copy ? ++last_received_ : 0, written};
     if (const auto life = lives_.find(source); life != lives_.end())
         life->second.last_write = order;
     return order;

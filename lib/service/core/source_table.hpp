@@ -153,7 +153,7 @@ class SourceTable {
     // Extends Publisher::overtaken if the two overlap, and otherwise replaces it.
     void on_overtaken(const Guid& source, Overtaken samples);
     // Ranks a sample that has just been received, and sets PublisherLife::last_write.
-    WriteOrder on_write(const Guid& source, Timestamp written);
+    WriteOrder on_write(const Guid& source, Timestamp written, bool is_copy);
     // Takes `count` values of WriteOrder::received, and returns the one before them.
     [[nodiscard]] std::uint64_t reserve_write_order(std::uint64_t count);
 

@@ -56,6 +56,18 @@ MonoTime earliest_time(const SourceWriter& source, Timestamp written, Now now) {
     return now.mono - std::max(age, Timing::periodic_repair);
 }
 
+// Whether the daemon has nothing as new as the copy from its writer, which a link may have cut off.
+bool is_ahead_of_writer(const participant::Participant& ingest,
+                        const ServedGroup& group,
+                        const SampleId& copy) {
+    return std::ranges::none_of(group.writers, [&](const auto& entry) {
+        const auto& [guid, writer] = entry;
+        if (writer.source != copy.writer) return false;
+        const auto status = ingest.writer_status(guid);
+        return copy.number <= writer.stored_through || (status && copy.number <= status->received);
+    });
+}
+
 // A live writer's gap is no loss as far as copies have filled it. With depth 1, the numbers
 // between them are replaced. Returns whether that writer has delivered the sample too.
 bool note_copy_of_live(const participant::Participant& ingest,
@@ -199,12 +211,12 @@ void Recorder::take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now n
         known = copied_.insert(known, {group.handle, source, sample.writer.prefix, now.mono});
         note_copy(group, source, sample.writer.prefix, now);
     }
+    const bool is_newest = is_ahead_of_writer(participant_, group, verdict.meta.id);
     if (!note_copy_of_live(participant_, group, verdict.meta.id))
         known->last_missed = std::max(known->last_missed, verdict.meta.id.number);
     order_.on_copy(verdict.meta, now);
     group.missed.on_copy(verdict.meta.id);
-    if (!group.has_writer_of(source))
-        publishers_.on_sample(group, verdict.meta, sample.payload.view());
+    if (is_newest) publishers_.on_sample(group, verdict.meta, sample.payload.view(), true);
     batch_.add(group.handle,
                sample.writer,
                sample.number,
@@ -261,7 +273,7 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
                             earliest_time(source, sample.meta.source_timestamp, now)};
     auto [error, rivals] = order_.rank(group, source, sample, now);
     if (group.lacks_newest && !group.is_outranked(source)) group.lacks_newest = false;
-    publishers_.on_sample(group, sample.meta, sample.payload.view());
+    publishers_.on_sample(group, sample.meta, sample.payload.view(), false);
     if (group.policy.skips_streams && source.pace.is_stream_after_sample(now.mono) &&
         !group.meta.key.keyed && !has_frames(group))
         streams_.insert(source.data.guid);

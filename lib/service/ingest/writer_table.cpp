@@ -369,6 +369,7 @@ bool WriterTable::delay(ServedGroup& group,
     // Replay keeps its doubts only about sources that have written.
     if (!sample.irrelevant && !group.authors.contains(source.source))
         parts_.publishers.on_first_write(group, source, describe(source), now.mono);
+    if (!sample.irrelevant) source.first_delayed = std::min(source.first_delayed, sample.number);
     delayed_.add(topic, std::move(sample), now);
     return true;
 }
@@ -406,8 +407,11 @@ void WriterTable::record_delayed(const std::string& topic) {
              exits.erase(exits.begin()))
             owners_.end_claims(exits.begin()->second, received.wall);
         ServedGroup* const group = context_.groups.of_writer(sample.writer);
-        if (invariant(group != nullptr, "a writer leaves its group after its delayed samples"))
-            record(*group, group->writers.at(sample.writer), sample, received);
+        if (!invariant(group != nullptr, "a writer leaves its group after its delayed samples"))
+            continue;
+        SourceWriter& source = group->writers.at(sample.writer);
+        source.first_delayed = max_sequence_number;
+        record(*group, source, sample, received);
     }
 }
 

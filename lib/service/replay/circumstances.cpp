@@ -10,6 +10,9 @@
 namespace durability::service {
 namespace {
 
+// Discovery traffic raises no event, so a round that waits for it polls.
+constexpr Duration review_interval = std::chrono::milliseconds{5};
+
 // What the reader's own process has to do before it can take samples.
 Circumstances reader_readiness(const ReaderScope& scope) {
     const LateReader& reader = scope.reader;
@@ -90,7 +93,8 @@ MonoTime known_writers_until(const ReaderScope& scope) {
     const bool is_latched = scope.group.meta.key.durability == DurabilityKind::transient_local;
     const Duration search = is_latched ? Timing::endpoint_discovery : Timing::unreachable;
     if (reader.precedes_daemon && reader.rule.kind != OrderingRule::Kind::log)
-        until = std::max(until, after(reader.present_since, search));
+        until =
+            std::max(until, after(std::max(reader.present_since, reader.created_before), search));
     // An autodisposing writer that is only behind the reader's link must not be taken for ended.
     if (!reader.settling.autodisposing().empty()) until = std::max(until, reader.link_settles);
     // A reader seems confined until its next multicast, and may have a remote writer's value.
@@ -110,6 +114,14 @@ MonoTime new_writers_until(const ReaderScope& scope) {
     if (now < until || !scope.facts.expects_writers(reader, now - Timing::unreachable))
         return until;
     return std::min(after(now, Timing::probe_answer), after(settled, Timing::unreachable));
+}
+
+// What is sent to the reader may also reach a sibling that is still unknown, even a VOLATILE one.
+MonoTime new_siblings_until(const ReaderScope& scope) {
+    const LateReader& reader = scope.reader;
+    if (!reader.shares_position() || !scope.facts.expects_siblings(reader)) return MonoTime::min();
+    const MonoTime settled = std::max(reader.waiting_since, reader.link_settles);
+    return std::min(after(scope.now, review_interval), after(settled, 2 * Timing::unreachable));
 }
 
 }  // namespace
@@ -132,7 +144,10 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
     result.answers_until =
         reader.settling.answers_until(scope, may_be_outdated || is_requested || !order.empty());
     result.returning_until = known_writers_until(scope);
+    result.probe_until = probe_until(scope);
     if (is_resend && !has_lacks && order.is_ruled_out(samples_taken)) return result;
+
+    result.company_until = new_siblings_until(scope);
 
     // A round that may send a value also waits for undiscovered writers. The correction of an older
     // value that the daemon has sent is too urgent to wait for the reader's link.
@@ -153,8 +168,24 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
         reader.settling.has_empty_writer(scope))
         result.first_map_until = after(reader.waiting_since, Timing::first_map);
     result.launch_until = launch_until(scope);
-    result.company_until = reader.siblings_until;
+    result.company_until = std::max(result.company_until, reader.siblings_until);
     return result;
+}
+
+// A value that is sent into a failed link arrives after the outage, when it may be outdated. So a
+// remote reader must have been heard just now, except for an urgent repeat.
+MonoTime probe_until(const ReaderScope& scope) {
+    const LateReader& reader = scope.reader;
+    if (reader.location.is_on_this_machine() || !wants_newest(scope.group, reader) ||
+        !reader.settling.round_doubts().order.sent.empty())
+        return MonoTime::min();
+    const MonoTime heard = scope.facts.last_heard(reader);
+    if (reader.link_asked == MonoTime::min())
+        return heard > scope.now - Timing::probe_answer ? MonoTime::min() : MonoTime::max();
+    if (heard >= reader.link_asked) return MonoTime::min();
+    // By the timeout the reader counts as unreachable, and the round waits for its link.
+    return std::min(after(scope.now, review_interval),
+                    after(reader.link_asked, 2 * Timing::unreachable));
 }
 
 MonoTime launch_until(const ReaderScope& scope) {

@@ -135,7 +135,6 @@ class Delivery {
     void reopen(LateReader& reader, MonoTime now);
     [[nodiscard]] bool is_left_to_other(LateReader& reader, MonoTime now);
     [[nodiscard]] Circumstances circumstances(const LateReader& reader, MonoTime now) const;
-    [[nodiscard]] bool probe_link(LateReader& reader, MonoTime now);
     [[nodiscard]] Waiting wait_and_probe(LateReader& reader,
                                          const Circumstances& known,
                                          MonoTime now);

@@ -66,6 +66,8 @@ class DeliveryFacts {
     [[nodiscard]] virtual MonoTime last_newcomer(const LateReader& reader) const = 0;
     // Whether such a participant, discovered after `since`, may have writers that are unknown.
     [[nodiscard]] virtual bool expects_writers(const LateReader& reader, MonoTime since) const = 0;
+    // Whether the reader's participant has readers whose announcements are still on their way.
+    [[nodiscard]] virtual bool expects_siblings(const LateReader& reader) const = 0;
     // When the reader's participant last sent anything.
     [[nodiscard]] virtual MonoTime last_heard(const LateReader& reader) const = 0;
     [[nodiscard]] virtual Precedence precedence(const ServedGroup& group,

@@ -16,8 +16,6 @@ namespace {
 
 // A writer sends a history of this size without waiting for acknowledgements.
 constexpr std::uint64_t small_history = 64U << 10U;
-// The answer to a probe raises no event at once, so a round that waits for it polls.
-constexpr Duration link_poll_interval = std::chrono::milliseconds{5};
 
 std::string summary_of(const Decision& decision) {
     std::vector<std::string> parts;
@@ -227,37 +225,24 @@ Circumstances Delivery::circumstances(const LateReader& reader, MonoTime now) co
     return result;
 }
 
-// A value that is sent into a failed link arrives after the outage, when it may be outdated. So a
-// remote reader must have been heard just now, except for an urgent repeat. True: the round waits.
-bool Delivery::probe_link(LateReader& reader, MonoTime now) {
-    if (reader.location.is_on_this_machine() || !wants_newest(group_, reader) ||
-        !reader.settling.round_doubts().order.sent.empty())
-        return false;
-    const MonoTime heard = facts_.last_heard(reader);
-    if (reader.link_asked == MonoTime::min()) {
-        if (heard > now - Timing::probe_answer) return false;
-        reader.link_asked = now;
-        actions_.emplace_back(action::Monitor{reader.data.guid.prefix, now});
-    }
-    // By the timeout the reader counts as unreachable, and the round waits for its link.
-    return heard < reader.link_asked && now < after(reader.link_asked, 2 * Timing::unreachable);
-}
-
 // The link and launches are probed after all other waits, so that their answers are fresh when
 // samples are sent.
 Waiting Delivery::wait_and_probe(LateReader& reader, const Circumstances& known, MonoTime now) {
     const Waiting waiting = must_wait(known, now);
-    if ((waiting.reason == Wait::nothing || waiting.reason == Wait::launch) &&
-        probe_link(reader, now))
-        return {Wait::announcement, after(now, link_poll_interval)};
+    if (waiting.reason == Wait::link && waiting.until == MonoTime::max()) {
+        actions_.emplace_back(action::Monitor{reader.data.guid.prefix, now});
+        reader.link_asked = now;
+        return {Wait::link, probe_until(scope(reader, now))};
+    }
     if (waiting.reason == Wait::launch && waiting.until == MonoTime::max()) {
         for (const Guid& source : facts_.awaited_launches(group_, reader, MonoTime::max()))
             actions_.emplace_back(action::ProbeLaunch{source.prefix});
         reader.launch_asked = now;
         return {Wait::launch, launch_until(scope(reader, now))};
     }
-    if (waiting.reason != Wait::launch && waiting.reason != Wait::nothing)
-        reader.launch_asked = MonoTime::min();
+    if (waiting.reason != Wait::link && waiting.reason != Wait::launch &&
+        waiting.reason != Wait::nothing)
+        reader.launch_asked = reader.link_asked = MonoTime::min();
     return waiting;
 }
 
@@ -411,7 +396,7 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
 void Delivery::share_with_siblings(const LateReader& reader) {
     if (!decider_for(group_, reader).has_windows()) return;
     for (auto& [guid, sibling] : readers_) {
-        if (!must_join(sibling, reader)) continue;
+        if (!must_join(sibling, reader, readers_)) continue;
         Decision& decision = sibling.decision;
         if (sibling.state == State::done) {
             progress_.of(key_, guid).begin();

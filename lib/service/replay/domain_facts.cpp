@@ -209,6 +209,10 @@ Precedence DomainFacts::precedence(const ServedGroup& group,
         group, reader.data, reader.appeared, reader.left_to, is_unreachable, now);
 }
 
+bool DomainFacts::expects_siblings(const LateReader& reader) const {
+    return from_.replay.sedp().lacks_readers_of(reader.data.guid.prefix);
+}
+
 MonoTime DomainFacts::last_heard(const LateReader& reader) const {
     const discovery::RemoteParticipant* owner = from_.replay.spdp().find(reader.data.guid.prefix);
     return owner == nullptr ? MonoTime::min() : owner->heard;
@@ -339,8 +343,10 @@ WriterEvidence DomainFacts::evidence(const Guid& writer,
     }
     const auto status = from_.writers.status(writer);
     if (group == nullptr || !status) return known;
-    known.received = status->received;
     const SourceWriter& source = group->writers.at(writer);
+    // Until the store has taken note of a restart, the numbers stand for the earlier run's samples.
+    if (!source.has_restarted)
+        known.received = std::min(status->received, previous(source.first_delayed));
     known.last_unregister = source.last_unregister;
     known.is_unheard = !has_all_samples(source, status);
     known.first_written = source.first_written;

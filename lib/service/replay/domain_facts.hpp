@@ -79,6 +79,7 @@ class DomainFacts final : public DeliveryFacts {
                                         const LateReader& reader,
                                         MonoTime now) const override;
     [[nodiscard]] std::string describe_daemon(const GuidPrefix& daemon) const override;
+    [[nodiscard]] bool expects_siblings(const LateReader& reader) const override;
     [[nodiscard]] MonoTime last_heard(const LateReader& reader) const override;
     [[nodiscard]] const rtps::ReplayWriter& replay_writer(const ServedGroup& open) const override {
         return *from_.replay.replay_writer(open.replay.guid.entity);

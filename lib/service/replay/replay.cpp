@@ -1,6 +1,7 @@
 #include "service/replay/replay.hpp"
 
 #include "discovery/client_marks.hpp"
+#include "discovery/peer_facts.hpp"
 #include "service/replay/writer_history.hpp"
 
 #include <algorithm>
@@ -15,6 +16,17 @@ namespace {
 void review_answers(DeliveryTable& deliveries, const ServedGroup& group) {
     for (Delivery* delivery : deliveries.of_group(group)) {
         if (delivery->on_stored()) deliveries.wake(*delivery);
+    }
+}
+
+// A resend reaches all readers that share a position, even one whose announcement a link has lost.
+void probe(participant::Participant& own, const GuidPrefix& prefix, MonoTime now) {
+    const discovery::RemoteParticipant* const remote = own.spdp().find(prefix);
+    if (remote != nullptr && !remote->user->is_on_this_host &&
+        discovery::peer_facts(remote->data.vendor).shares_position) {
+        own.ask_for_readers(prefix, now);
+    } else {
+        own.probe_participant(prefix);
     }
 }
 
@@ -306,7 +318,7 @@ void Replay::tick_probes(Now now) {
     };
     const Reachability::Step step = reachability_.step(last_heard, now.mono);
     for (const GuidPrefix& prefix : step.probes)
-        participant_.probe_participant(prefix);
+        probe(participant_, prefix, now.mono);
     for (const Reachability::Answer& answer : step.answers) {
         for (const auto& [reader, key] : deliveries_.of_participant(answer.participant)) {
             Delivery& delivery = *deliveries_.find(key);

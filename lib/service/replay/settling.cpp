@@ -473,7 +473,9 @@ MonoTime Settling::answers_until(const ReaderScope& scope, bool catches_up) cons
             until = std::max(until, after(start, Timing::probe_answer));
         const MonoTime timeout = after(std::min(pair.asked(), after(start, limit)), limit);
         if (pair.answer() == Pair::Answer::pending) until = std::max(until, timeout);
-        if (catches_up && pair.is_ahead(scope.evidence(writer, pair)))
+        // Only its samples show whether a writer with a persistence GUID has restarted its numbers.
+        if ((catches_up || pair.traits.source != writer) &&
+            pair.is_ahead(scope.evidence(writer, pair)))
             until = std::max(until, std::min(timeout, after(scope.now, Timing::probe_answer)));
     }
     return until;
@@ -581,13 +583,6 @@ void Settling::step(const ReaderScope& scope) {
         // A silent writer with a persistence GUID is back as another endpoint.
         if (pair.answer() == Pair::Answer::none && sender_of(pair.traits.source) != nullptr)
             pair.on_end({}, doubts_);
-        // While the daemon may have to stand in, it must notice an outage of the reader's link.
-        const bool may_stand_in =
-            pair.phase() == Pair::Phase::open && is_beside_remote_reader(scope, pair) &&
-            scope.reader.state == LateReader::State::monitoring && !known.is_reader_unreachable;
-        if (may_stand_in)
-            probes_.emplace_back(
-                action::Monitor{scope.reader.data.guid.prefix, end_of(pair.window(), known)});
         if (!probes) continue;
         probes_.emplace_back(action::ProbeWriter{writer});
         // A writer that does not answer may be behind a failed link, together with the reader.
@@ -595,25 +590,28 @@ void Settling::step(const ReaderScope& scope) {
             probes_.emplace_back(action::Monitor{scope.reader.data.guid.prefix, scope.now});
         gather_evidence(scope, writer, end_of(pair.window(), known));
     }
-    monitor_for_repeat(scope);
+    monitor_link(scope);
     if (former_owners_.take_expired(scope.now) && scope.reader.has_replay)
         doubts_.order.may_be_rejected = true;
     check_backlogs(scope);
     drop_obsolete(scope);
 }
 
-// A repeat must not overwrite what a writer on the reader's host has written in an outage. So the
-// link is probed while a window can still lead to a repeat. The window after an outage is exempt,
-// because on a slow link each probe would open it again.
-void Settling::monitor_for_repeat(const ReaderScope& scope) {
+// The daemon must not overwrite what a writer on the reader's host has written in an outage. So the
+// link is probed while a window can still lead to a repeat, or to a resend in a writer's place. The
+// window after an outage is exempt, because on a slow link each probe would open it again.
+void Settling::monitor_link(const ReaderScope& scope) {
     MonoTime until = MonoTime::min();
     bool has_writer_beside = false;
     for (const auto& [writer, pair] : pairs_) {
         if (pair.has_ended() || pair.answer() == Pair::Answer::none) continue;
-        has_writer_beside = has_writer_beside || is_beside_remote_reader(scope, pair);
-        if (pair.is_active() && pair.window().may_reorder() && !pair.window().is_outage &&
-            can_compete(scope, pair.traits.source))
-            until = std::max(until, pair.next_deadline(scope.timing));
+        const bool is_beside = is_beside_remote_reader(scope, pair);
+        has_writer_beside = has_writer_beside || is_beside;
+        const bool may_stand_in = is_beside && pair.phase() == Pair::Phase::open &&
+                                  scope.reader.state == LateReader::State::monitoring;
+        const bool may_repeat = pair.is_active() && pair.window().may_reorder() &&
+                                !pair.window().is_outage && can_compete(scope, pair.traits.source);
+        if (may_stand_in || may_repeat) until = std::max(until, pair.next_deadline(scope.timing));
     }
     if (has_writer_beside && until > scope.now && !is_reader_silent())
         probes_.emplace_back(

@@ -147,7 +147,7 @@ class Settling {
     void ask_cut_off_writers(const ReaderScope& scope, const Outage& outage);
     void note_autodispose(const ReaderScope& scope, const Pair& pair, MonoTime heard);
     void release_kept_back();
-    void monitor_for_repeat(const ReaderScope& scope);
+    void monitor_link(const ReaderScope& scope);
     void check_backlogs(const ReaderScope& scope);
     void note_short_outage(const ReaderScope& scope, const Outage& outage);
     void take_ended_competitors(const ReaderScope& scope);

@@ -71,13 +71,19 @@ bool may_overhear(const LateReader& sibling, const LateReader& reader) {
             (sibling.rule.drops_older() && (is_as_new || !reader.rule.drops_older())));
 }
 
-bool must_join(const LateReader& sibling, const LateReader& reader) {
+bool must_join(const LateReader& sibling, const LateReader& reader, const Siblings& readers) {
     if (&sibling == &reader || !reader.shares_position() || reader.decision.owed.empty() ||
         !sibling.wants_history() || !sibling.reason.empty())
         return false;
-    // In its first round, a reader that requests history has a position of its own.
+    // In its first round, a reader that requests history has a position of its own. It loses that
+    // by the empty HEARTBEAT that any other reader needs.
+    const auto needs_empty_heartbeat = [](const auto& entry) {
+        const LateReader& one = entry.second;
+        return one.state == LateReader::State::decided && !one.asks_for_history() &&
+               !one.decision.owed.empty();
+    };
     if (sibling.state == LateReader::State::decided)
-        return reader.request.is_resend_only || !reader.asks_for_history();
+        return reader.request.is_resend_only || std::ranges::any_of(readers, needs_empty_heartbeat);
     return sibling.state == LateReader::State::done && reader.request.is_resend_only;
 }
 

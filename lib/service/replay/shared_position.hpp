@@ -33,6 +33,8 @@ using Siblings = std::map<Guid, LateReader>;  // the readers of one delivery
 [[nodiscard]] bool may_overhear(const LateReader& sibling, const LateReader& reader);
 // Whether `sibling` must also take the samples that are decided for `reader`, because a GAP would
 // skip them for both.
-[[nodiscard]] bool must_join(const LateReader& sibling, const LateReader& reader);
+[[nodiscard]] bool must_join(const LateReader& sibling,
+                             const LateReader& reader,
+                             const Siblings& readers);
 
 }  // namespace durability::service

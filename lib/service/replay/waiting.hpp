@@ -25,6 +25,7 @@ enum class Wait : std::uint8_t {
     launch,             // crash cover: whether a process of the publisher's launch is left
     first_map,          // a live publisher of a map has no value yet
     catch_up,           // the daemon is fetching samples from another one
+    link,               // a reader on another host has not answered the round's probe
 };
 
 [[nodiscard]] std::string_view name(Wait wait);
@@ -45,6 +46,7 @@ struct Circumstances {
     MonoTime announcement_until{MonoTime::max()};
     MonoTime first_map_until{MonoTime::min()};
     MonoTime catch_up_until{MonoTime::min()};
+    MonoTime probe_until{MonoTime::min()};
 };
 struct Waiting {
     Wait reason{Wait::nothing};

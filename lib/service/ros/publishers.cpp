@@ -44,14 +44,17 @@ void Publishers::on_first_write(ServedGroup& group,
     holds_.on_first_write(group);
 }
 
-void Publishers::on_sample(ServedGroup& group, const SampleMeta& meta, ByteView payload) {
+void Publishers::on_sample(ServedGroup& group,
+                           const SampleMeta& meta,
+                           ByteView payload,
+                           bool is_copy) {
     const Guid& source = meta.id.writer;
     const Publisher& known = sources_.of(source);
     if (known.is_imported) imports_.on_sample(group, source);
     if (known.outdated_for != Publisher::Readers::none) cover_ends_.on_current(source);
     const bool may_have_frames = is_static_transforms(group.meta.key);
     if (!may_have_frames && !group.policy.is_cover()) return;
-    const WriteOrder order = sources_.on_write(source, meta.source_timestamp);
+    const WriteOrder order = sources_.on_write(source, meta.source_timestamp, is_copy);
     if (may_have_frames) frames_.on_sample(group, source, order, payload);
 }
 

@@ -23,7 +23,7 @@ class Publishers {
                         const SourceWriter& writer,
                         const Publisher& seen,
                         MonoTime now);
-    void on_sample(ServedGroup& group, const SampleMeta& meta, ByteView payload);
+    void on_sample(ServedGroup& group, const SampleMeta& meta, ByteView payload, bool is_copy);
     void on_answered(const ServedGroup& group, const Guid& source);
     void on_end(ServedGroup& group, const Guid& source, Publisher::End end, MonoTime last_heard);
 

@@ -21,6 +21,8 @@ constexpr Duration time_to_rediscover = 4s;
 constexpr Duration time_to_serve = 4s;
 // An ended node's map waits this long for the first map of a live publisher.
 constexpr Duration time_for_first_map = 10s;
+// A daemon waits 30 ms for the multicast of a confined process before it talks to that process.
+constexpr Duration time_to_classify = 31ms;
 // The clocks of two hosts that seem to agree can differ by this much.
 constexpr Duration clock_error = 100ms;
 
@@ -297,15 +299,18 @@ class DayRules {
                              {publisher.life.from - time_to_rediscover, until});
     }
 
-    // The link drops just after the subscriber's start, while the other host's daemon may wait 2 s
-    // for a crashed publisher. Its own host's daemon cannot tell whether the other one has served
-    // it, and waits, because a second replay would bring older values.
+    // The link or the other host's daemon fails just after the subscriber's start, while that
+    // daemon may wait 2 s for a crashed publisher. The subscriber's own daemon cannot tell whether
+    // the other one has served it, and waits, because a second replay would bring older values.
     [[nodiscard]] bool is_left_in_doubt(const EndpointLife& subscriber) const {
         const Period start{subscriber.life.from, subscriber.life.from + 2s + time_to_record};
+        const auto begins_then = [&](const Period& outage) {
+            return start.contains({outage.from, outage.from});
+        };
+        const std::size_t other_host = 1 - subscriber.node.placement.host;
         return plan_.has_daemon[0] && plan_.has_daemon[1] &&
-               std::ranges::any_of(timeline_.link_down, [&](const Period& outage) {
-                   return start.contains({outage.from, outage.from});
-               });
+               (std::ranges::any_of(timeline_.link_down, begins_then) ||
+                std::ranges::any_of(timeline_.daemon_down[other_host], begins_then));
     }
 
     [[nodiscard]] static bool could_discover(const EndpointLife& subscriber,
@@ -335,17 +340,32 @@ class DayRules {
             });
     }
 
-    // The daemon waits 30 ms for the multicast of a confined Fast DDS process before it probes.
-    [[nodiscard]] static bool ended_before_probe(const EndpointLife& subscriber,
+    // Whether the publisher ended before the daemon could talk to the node of `endpoint`.
+    [[nodiscard]] static bool ended_before_probe(const EndpointLife& endpoint,
                                                  const EndpointLife& publisher) {
-        return subscriber.node.placement.confinement != Confinement::none &&
-               Period{subscriber.node_started, subscriber.node_started + 31ms}.contains(
+        return endpoint.node.placement.confinement != Confinement::none &&
+               Period{endpoint.node_started, endpoint.node_started + time_to_classify}.contains(
                    {publisher.life.to, publisher.life.to});
+    }
+
+    // A node that has started behind a failed link is unknown until its next periodic announcement.
+    // The daemon asks for those only on the host of a remote subscriber.
+    [[nodiscard]] bool is_undiscovered(const EndpointLife& subscriber,
+                                       const Reception& extra,
+                                       std::size_t newer) const {
+        const EndpointLife& writer = timeline_.publishers[plan_.messages[newer].publisher];
+        const std::size_t host = subscriber.node.placement.host;
+        return extra.daemon == host && writer.node.placement.host != host &&
+               std::ranges::any_of(timeline_.link_down, [&](const Period& outage) {
+                   return outage.contains({writer.node_started, writer.node_started}) &&
+                          extra.at < outage.to + time_to_rediscover;
+               });
     }
 
     // Whether the daemon of `host` could know of the message before its own reached a subscriber.
     [[nodiscard]] bool could_see(std::size_t host, std::size_t message, Duration reception) const {
         const EndpointLife& writer = timeline_.publishers[plan_.messages[message].publisher];
+        if (ended_before_probe(writer, writer)) return false;
         // Discovery across the link takes three round trips.
         const auto later = std::ranges::find(writer.messages, message) + 1;
         const Duration dropped = writer.messages.end() - later < writer.qos.depth
@@ -413,7 +433,8 @@ class DayRules {
             if (other >= index || published(message.value) <= written ||
                 has_outlived(received[index], message.value))
                 continue;
-            if (!could_see(received[index].daemon.value_or(0), message.value, received[index].at)) {
+            if (!could_see(received[index].daemon.value_or(0), message.value, received[index].at) ||
+                is_undiscovered(subscriber, received[index], message.value)) {
                 fault = Fault::unseen_newer;
             } else if (is_unverified(received[index], message.value)) {
                 fault = Fault::unverified_order;
