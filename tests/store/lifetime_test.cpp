@@ -373,6 +373,31 @@ TEST_CASE("a disposed instance goes after the delay, one written again stays") {
     CHECK(world.kept(world.opened("t").handle).size() == 3);
 }
 
+TEST_CASE("a dispose stays while it hides an older value in another group of the topic") {
+    const auto [partition, is_older, stays] = GENERATE(table<std::string, bool, bool>(
+        {{"a", true, true}, {"?", true, true}, {"b", true, false}, {"a", false, false}}));
+    CAPTURE(partition, is_older);
+    FaultyFileSystem files;
+    StoreWorld world(files);
+    REQUIRE(world.open(wall_at(t0)));
+    GroupMeta meta = keyed_topic("t", with_delay(keep_last(1), 10));
+    meta.key.partitions = {"a", "c"};
+    const GroupHandle disposed = world.group(meta);
+    meta.key.partitions = {partition};
+    const GroupHandle other = world.group(meta);
+    if (is_older) world.append(other, w2, 1, payload_of(1), key_of(1));
+    world.append(disposed, w1, 1, {}, key_of(1), Lifecycle::dispose, wall_at(t0));
+    if (!is_older) world.append(other, w2, 9, payload_of(9), key_of(1));
+    world.tell(Sweep{wall_at(t0 + 100), {}});
+    CHECK(world.kept(other).size() == 1);
+    CHECK(world.kept(disposed).size() == (stays ? 1 : 0));
+
+    world.append(other, w2, 10, {}, key_of(1), Lifecycle::dispose, wall_at(t0 + 100));
+    world.tell(Sweep{wall_at(t0 + 110), {}});
+    CHECK(world.kept(other).empty());
+    CHECK(world.kept(disposed).empty());
+}
+
 TEST_CASE("with cleanup: disposed only disposed instances go, once their writers have ended") {
     FaultyFileSystem files;
     StoreWorld world(files);

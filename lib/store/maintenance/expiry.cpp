@@ -1,5 +1,6 @@
 #include "store/maintenance/expiry.hpp"
 
+#include "base/glob.hpp"
 #include "store/tables/arbiter.hpp"
 #include "store/tables/instances.hpp"
 
@@ -51,6 +52,37 @@ bool ends_later_value(const SegmentTable& segments,
                    other.source_timestamp > entry.source_timestamp &&
                    !is_expired(segments, group, other, now);
         });
+}
+
+// Whether readers of one partition may match both groups.
+bool may_share_readers(const GroupKey& one, const GroupKey& other) {
+    const auto names_of = [](const GroupKey& key) {
+        return key.partitions.empty() ? std::vector<std::string>{""} : key.partitions;
+    };
+    const auto may_match = [](const std::string& first, const std::string& second) {
+        return first == second || glob_matches(first, second) || glob_matches(second, first);
+    };
+    const std::vector<std::string> names = names_of(one);
+    return one.type == other.type && one.keyed == other.keyed &&
+           std::ranges::find_first_of(names, names_of(other), may_match) != names.end();
+}
+
+// Whether another group of the topic has an older value, which late readers would get without the
+// dispose.
+bool hides_value(const GroupTable& groups,
+                 const Group& group,
+                 const InstanceKey& key,
+                 const SampleIndex::Entry& dispose) {
+    return std::ranges::any_of(groups.of_topic(group.meta.key.topic), [&](const Group* other) {
+        if (other == &group || !may_share_readers(group.meta.key, other->meta.key)) return false;
+        const auto samples = samples_of_instance(*other, key);
+        return !is_disposed(samples) &&
+               std::ranges::any_of(samples, [&](const SampleIndex::Entry& one) {
+                   return holds_value(one.flags) &&
+                          (one.arrival < dispose.arrival ||
+                           one.source_timestamp < dispose.source_timestamp);
+               });
+    });
 }
 
 }  // namespace
@@ -159,6 +191,7 @@ void Expiry::purge_ended_instances(Group& group, History& history, WallTime now)
             // It ended what every writer had written of the instance, in whatever history.
             const InstanceKey key = index.instance(id).key;
             if (samples_of_instance(group, key).back().arrival != ending.arrival) return true;
+            if (hides_value(groups_, group, key, newest)) return false;
             for (const auto& each : group.histories)
                 remove_instance(each->index, each->index.find_instance(key), evictor_.pending());
         } else if (!holders_of(segments_, group, samples).have_all_left) {
