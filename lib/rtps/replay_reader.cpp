@@ -236,7 +236,7 @@ void ReplayReader::repair_one(SequenceNumber number,
     if (loaded->repaired != MonoTime::min() &&
         now - loaded->repaired < replay_pace::repair_interval)
         return;
-    loaded->repaired = now;
+    loaded->repaired = last_sent_ = now;
     if (!loaded->sample.available) {
         channel_.gap({number, number}, out);
         return;
@@ -328,7 +328,7 @@ void ReplayReader::repair_fragments(Loaded& loaded,
         runs.back().second = fragment.value;
     });
     if (runs.empty()) return;
-    loaded.repaired = heartbeat_due_ = now;
+    loaded.repaired = last_sent_ = heartbeat_due_ = now;
     heartbeat_delay_ = {};
     // On this host only an overflow loses datagrams, and small ones overflow a buffer sooner. But a
     // reader that has none of the full datagrams may be truncating them.
@@ -366,6 +366,7 @@ void ReplayReader::pump(const ReplayContext& context, MonoTime now, Outbox& out)
     if (bypassed_ && next_send_ <= share_.next_owned(acked_)) skip_shared_position(context, out);
     Step step = Step::sent;
     while ((step = send_next(context, now, out)) == Step::sent) {
+        last_sent_ = now;
         if (since_heartbeat_ >= replay_pace::window / 4 && under_way() == nullptr &&
             !polls_inside_samples(context))
             send_heartbeat(context, now, out);

@@ -86,6 +86,8 @@ class ReplayReader {
     [[nodiscard]] const ReaderShare& share() const { return share_; }
     [[nodiscard]] SequenceNumber acked() const { return acked_; }
     // Of its samples, sent at least once, and acknowledged.
+    // When a sample, or a part of one, was last sent or repaired.
+    [[nodiscard]] MonoTime last_sent() const { return last_sent_; }
     [[nodiscard]] std::uint64_t samples_sent() const { return share_.samples_below(next_send_); }
     [[nodiscard]] std::uint64_t samples_acknowledged() const {
         return share_.samples_below(acked_);
@@ -264,6 +266,7 @@ class ReplayReader {
     Pacer pacer_;
     PollHistory polls_;
     MonoTime pace_due_{MonoTime::max()};
+    MonoTime last_sent_{MonoTime::min()};
     MonoTime quiet_until_{MonoTime::min()};
     AnswerPace pace_;  // of HEARTBEATs that it asks for when it has everything
     MonoTime heartbeat_due_{MonoTime::max()};

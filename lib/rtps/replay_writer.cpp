@@ -430,7 +430,8 @@ std::optional<ReplayWriter::ReaderStatus> ReplayWriter::status(const Guid& reade
                         previous(known.acked()),
                         known.share().high(),
                         known.has_unacknowledged(),
-                        known.progress()};
+                        known.progress(),
+                        known.last_sent()};
 }
 
 }  // namespace durability::rtps

@@ -140,6 +140,7 @@ class ReplayWriter {
         SequenceNumber high{0};
         bool has_unacknowledged{false};
         std::uint64_t progress{0};  // see ReplayReader::progress()
+        MonoTime last_sent{MonoTime::min()};
     };
     [[nodiscard]] std::optional<ReaderStatus> status(const Guid& reader) const;
     [[nodiscard]] std::size_t reader_count() const { return index_.size(); }

@@ -184,9 +184,16 @@ TEST_CASE("robot days: each way of starting decides a cover, in both settings", 
 }
 
 TEST_CASE("robot days: rare situations of crash cover beyond the usual seeds", "[days]") {
-    // In the first three, repeats must repair only what was replayed. In the last, the link drops
-    // while a round waits, and the launch ends in the outage.
-    const Plan plan = generate_day_with_launches(GENERATE(5'706U, 7'107U, 7'820U, 740'386'191U));
+    const auto [situation, seed] = GENERATE(table<std::string_view, std::uint64_t>({
+        {"a repeat must repair only what was replayed", 5706},
+        {"a repeat must repair only what was replayed", 7107},
+        {"a repeat must repair only what was replayed", 7820},
+        {"the link drops while a round waits, and the launch ends in the outage", 740386191},
+        {"the link drops while a round waits, after the publisher has answered", 577715368},
+        {"a link that drops twice hides a subscriber that has met the publisher", 577713897},
+    }));
+    INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);
+    const Plan plan = generate_day_with_launches(seed);
     const Trace without = play_without_daemons(plan);
     const Trace with = play_with_daemons(plan, packaged_config());
     std::vector<Finding> findings = judge(plan, without, with, Rules::crash_cover);
@@ -220,6 +227,8 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"a frame comes as a copy while its crashed publisher still seems live", 151883069},
         {"a new publisher's first frames wait for a fetch when a subscriber starts", 706757358},
         {"a node creates a VOLATILE subscriber while the link is down", 740386983},
+        {"a map's publisher is silent behind a failed link, and another has no map yet", 577716377},
+        {"only a copy has shown that the clock of a delayed frame is right", 577717277},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

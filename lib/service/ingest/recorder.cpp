@@ -215,6 +215,9 @@ void Recorder::take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now n
     if (!note_copy_of_live(participant_, group, verdict.meta.id))
         known->last_missed = std::max(known->last_missed, verdict.meta.id.number);
     order_.on_copy(verdict.meta, now);
+    if (const Timestamp written = verdict.meta.source_timestamp;
+        written.valid() && std::chrono::abs(now.wall - to_wall_time(written)) <= clock_tolerance)
+        publishers_.sources().on_clock(source, WriterClock::synchronized);
     group.missed.on_copy(verdict.meta.id);
     if (is_newest) publishers_.on_sample(group, verdict.meta, sample.payload.view(), true);
     batch_.add(group.handle,

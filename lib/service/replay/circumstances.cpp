@@ -39,7 +39,11 @@ bool may_send_outdated(const ReaderScope& scope) {
     return std::ranges::any_of(scope.competing_groups(), [&](const ServedGroup* group) {
         const auto is_sent = [&](const Guid& source) {
             const WriterState state = scope.facts.writer_state(*group, source, scope.reader);
-            return !state.is_withheld && !(state.is_live && may_keep_history(*group, source));
+            // Requested durability also serves in place of a writer that is only silent.
+            const bool stands_in = scope.decider().has_windows() && !state.is_foreign &&
+                                   scope.reader.settling.sender_of(source) == nullptr;
+            return !state.is_withheld &&
+                   (stands_in || !(state.is_live && may_keep_history(*group, source)));
         };
         return (group == &scope.group || is_history(scope.group)) &&
                wants_newest(*group, scope.reader) && std::ranges::any_of(group->authors, is_sent);

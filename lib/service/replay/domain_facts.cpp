@@ -179,6 +179,9 @@ LateReader DomainFacts::describe(const ServedGroup& group,
     late.present_since = std::min(late.present_since, now.mono - Timing::endpoint_discovery);
     late.is_on_returned_host =
         now.mono < after(from_.reachability.returned(late.location.host), Timing::unreachable);
+    late.follows_outage =
+        group.policy.is_cover() && reader.created.valid() &&
+        now.mono < after(from_.reachability.missed(late.location.host), Timing::periodic_repair);
     return late;
 }
 
@@ -502,7 +505,11 @@ bool DomainFacts::is_uncovered(const ServedGroup& group,
                                const Guid& source,
                                const LateReader& reader) const {
     const PublisherLife& life = from_.publishers.life_of(source);
-    return !from_.cover.why_withheld(group, source, reader.location).empty() ||
+    // A reader that a link has hidden from the daemon has met the publisher, or could not have.
+    // Only such an outage tells an old reader from a clock that is behind.
+    const bool is_older = reader.follows_outage && reader.entry == LateReader::Entry::late &&
+                          after(reader.created, Timing::unreachable) < life.ended;
+    return is_older || !from_.cover.why_withheld(group, source, reader.location).empty() ||
            (!reader.location.is_on_this_machine() &&
             from_.reachability.was_cut_off(reader.location.host, life.appeared, life.ended));
 }

@@ -137,6 +137,10 @@ void add_answers(const ReaderScope& scope, RoundInput& input) {
         const Guid& source = pair.traits.source;
         const bool is_silent = pair.answer() == Pair::Answer::none;
         if (!is_silent) add_share(scope, guid, pair, input);
+        // An outage has delayed the first round. Crash cover still relies on the earlier answer.
+        if (is_silent && input.is_cover && !scope.reader.has_decided && !pair.held().empty())
+            input.shares[source] = {.history = {SequenceNumber{1}, pair.held().last},
+                                    .is_sent = true};
         // Crash cover needs a crash. Requested durability also serves for a silent writer.
         if (!input.is_cover && settling.sender_of(source) == nullptr)
             input.writers[source].is_live = false;

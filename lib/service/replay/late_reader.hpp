@@ -65,10 +65,11 @@ struct LateReader {
     bool precedes_daemon{false};        // it may have been there before the daemon started
     // The daemon's start, if the reader was created earlier. Else min().
     MonoTime created_before{MonoTime::min()};
-    bool knew_earlier_run{false};         // under the daemon's present identity
-    bool was_cut_off{false};              // so its writers may have to discover it again
-    bool is_on_returned_host{false};      // all leases of its host had expired until just now
-    bool has_other_type{false};           // its ROS 2 type hash differs from that of the samples
+    bool knew_earlier_run{false};     // under the daemon's present identity
+    bool was_cut_off{false};          // so its writers may have to discover it again
+    bool is_on_returned_host{false};  // all leases of its host had expired until just now
+    bool follows_outage{false};  // it was discovered just after its host had left probes unanswered
+    bool has_other_type{false};  // its ROS 2 type hash differs from that of the samples
     bool ignores_vendor_policies{false};  // it accepts a requested one only from its own vendor
     OrderingRule rule;
 

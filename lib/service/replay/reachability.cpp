@@ -93,6 +93,14 @@ bool Reachability::was_cut_off(const std::string& host, MonoTime from, MonoTime 
            to < absence->second.second;
 }
 
+MonoTime Reachability::missed(const std::string& host) const {
+    MonoTime last = MonoTime::min();
+    for (const auto& [participant, its_host] : hosts_) {
+        if (its_host == host) last = std::max(last, missed(participant));
+    }
+    return last;
+}
+
 MonoTime Reachability::left(const std::string& host) const {
     const auto absence = absences_.find(host);
     return absence == absences_.end() ? MonoTime::min() : absence->second.first;

@@ -58,6 +58,8 @@ class Reachability {
     [[nodiscard]] MonoTime missed(const GuidPrefix& participant) const {
         return find(participant).missed;
     }
+    // The same for any participant of the host.
+    [[nodiscard]] MonoTime missed(const std::string& host) const;
     // When another application has met the participant at the latest, if that takes
     // Timing::discovery_margin times as long as it took the daemon, which found it at `found`.
     [[nodiscard]] MonoTime discovered_by(const GuidPrefix& participant, MonoTime found) const;

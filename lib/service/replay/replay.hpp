@@ -119,6 +119,7 @@ class Replay {
     void match_all(const std::string& topic, const ServedGroup* opened, Now now);
     void unmatch(const DeliveryTable::Match& match);
     void on_reader_lost(const discovery::ReaderLost& lost);
+    void note_late_acknowledgement(const participant::HistoryDelivered& delivered, MonoTime now);
     void on_acknowledgement(const participant::ParticipantEvent& event, Now now);
     void note_meeting(const participant::ParticipantEvent& event, MonoTime now);
     void on_participant_lost(const discovery::ParticipantLost& lost, Now now);

@@ -220,6 +220,20 @@ void Replay::on_event(const participant::ParticipantEvent& event, Now now) {
     }
 }
 
+// Samples that needed no repair have arrived before the outage that has delayed their ACKNACK.
+void Replay::note_late_acknowledgement(const participant::HistoryDelivered& delivered,
+                                       MonoTime now) {
+    const auto status =
+        participant_.replay_writer(delivered.replay_writer)->status(delivered.reader);
+    if (!status || status->last_sent == MonoTime::min()) return;
+    const MonoTime arrived = after(status->last_sent, Timing::unreachable);
+    if (now <= arrived) return;
+    for (const DeliveryTable::Match& one : deliveries_.of_reader(delivered.reader))
+        deliveries_.find(one.key)
+            ->settling(delivered.reader)
+            .on_late_acknowledgement(progress_.arrival_at(arrived));
+}
+
 void Replay::on_acknowledgement(const participant::ParticipantEvent& event, Now now) {
     if (const auto* known = std::get_if<discovery::LocalAcknowledged>(&event)) {
         Delivery* const delivery = deliveries_.find({known->local, process_of(known->peer)});
@@ -235,6 +249,7 @@ void Replay::on_acknowledgement(const participant::ParticipantEvent& event, Now 
     } else if (const auto* delivered = std::get_if<participant::HistoryDelivered>(&event)) {
         Delivery* const delivery = deliveries_.find(delivered->replay_writer, delivered->reader);
         if (delivery == nullptr) return;
+        note_late_acknowledgement(*delivered, now.mono);
         delivery->on_delivered(delivered->reader, now.mono);
         for (const auto& [reader, sibling] : delivery->readers())
             deliveries_.wake_reader(reader);

@@ -406,7 +406,7 @@ void Settling::on_sent(const LateReader& sender,
     if (sender.may_get_dispose && round.is_write_dispose(value)) disposed_.insert(value.id.writer);
     if (round.value_of(value).is_dispose) disposers_.insert(value.id.writer);
     if (order.sent.empty()) order.samples_taken = input.samples_taken;
-    order.unknown_through = store::max_arrival;
+    order.unknown_through = order.sent_through = store::max_arrival;
     // A history is sent although the reader may have newer values already.
     if (is_outdated || (!input.rule.drops_older() && input.reader.has_other_input))
         order.samples_taken.reset();

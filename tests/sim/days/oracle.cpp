@@ -340,12 +340,11 @@ class DayRules {
             });
     }
 
-    // Whether the publisher ended before the daemon could talk to the node of `endpoint`.
-    [[nodiscard]] static bool ended_before_probe(const EndpointLife& endpoint,
-                                                 const EndpointLife& publisher) {
+    // Whether the daemon could not talk to the endpoint's node yet at that time.
+    [[nodiscard]] static bool is_unclassified(const EndpointLife& endpoint, Duration time) {
         return endpoint.node.placement.confinement != Confinement::none &&
                Period{endpoint.node_started, endpoint.node_started + time_to_classify}.contains(
-                   {publisher.life.to, publisher.life.to});
+                   {time, time});
     }
 
     // A node that has started behind a failed link is unknown until its next periodic announcement.
@@ -365,12 +364,12 @@ class DayRules {
     // Whether the daemon of `host` could know of the message before its own reached a subscriber.
     [[nodiscard]] bool could_see(std::size_t host, std::size_t message, Duration reception) const {
         const EndpointLife& writer = timeline_.publishers[plan_.messages[message].publisher];
-        if (ended_before_probe(writer, writer)) return false;
         // Discovery across the link takes three round trips.
         const auto later = std::ranges::find(writer.messages, message) + 1;
         const Duration dropped = writer.messages.end() - later < writer.qos.depth
                                      ? writer.life.to
                                      : published(later[writer.qos.depth - 1]);
+        if (is_unclassified(writer, dropped)) return false;
         if (writer.node.placement.host != host &&
             std::min(dropped, reception) < writer.node_started + 6 * plan_.link_delay)
             return false;
@@ -426,7 +425,7 @@ class DayRules {
             if (message.value == extra.value && (other < index || !received[other].daemon)) {
                 if (!is_kept_ && !is_cut_off(subscriber, publisher, {written, written}) &&
                     !met_unobserved(subscriber, publisher) &&
-                    !ended_before_probe(subscriber, publisher))
+                    !is_unclassified(subscriber, publisher.life.to))
                     return Fault::duplicate;
                 fault = Fault::resent;
             }

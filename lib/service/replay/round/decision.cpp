@@ -41,6 +41,16 @@ void add_repeat(const store::ListedSample& sample, const Round& round, Decision&
     ++decision.resent;
 }
 
+// An operation that corrects the daemon's own older value is a repeat, which no later miss stops.
+void add_deferred(const store::ListedSample& sample, const Round& round, Decision& decision) {
+    const RoundInput& input = round.input();
+    decision.deferred.add(arrivals_of(sample));
+    if (input.reader.doubts.order.sent.contains(
+            input.rule.series_of(sample.instance, sample.id.writer)) &&
+        needs_repeat(sample, round))
+        decision.repeats.add(arrivals_of(sample));
+}
+
 void add_skipped(const store::ListedSample& sample,
                  Verdict verdict,
                  const Round& round,
@@ -55,7 +65,7 @@ void add_skipped(const store::ListedSample& sample,
         Lack& lack = decision.kept_back.try_emplace(sample.id.writer, first).first->second;
         lack.through = std::max(lack.through, sample.id.number);
     }
-    if (verdict == Verdict::deferred) decision.deferred.add(arrivals_of(sample));
+    if (verdict == Verdict::deferred) add_deferred(sample, round, decision);
     if (verdict != Verdict::live_writer) return;
     const Guid& sender = *round.live_sender(sample);
     if (const WriterShare* share = input.share(sender); share != nullptr && share->is_sent) return;

@@ -44,6 +44,8 @@ struct Reordering {
 
     // The last value that the daemon sent, by OrderingRule::series_of().
     std::unordered_map<std::uint64_t, store::ListedSample> sent{};
+    // The later arrivals came long after the last transmission of those, whose ACKNACK was late.
+    Arrival sent_through{store::max_arrival};
     // Sources whose own history may have arrived after the newer values of others.
     std::set<Guid> competing{};
     // Those of `competing` that the store has recorded from their first sample; see

@@ -22,9 +22,11 @@ class RepeatCheck {
     // the risk that a repeat may take of overwriting a value that the store lacks.
     [[nodiscard]] bool needs_repeat() const {
         if (!is_newest_value() || !may_be_sent() || is_safe_from_older_values()) return false;
-        if (daemon_sent_older() || round_.follows_chosen(sample_)) return true;
+        if (round_.follows_chosen(sample_)) return true;
         const bool risks_missed = may_overwrite_missed(sample_, round_);
         const bool risks_unheard = may_overwrite_unheard(sample_, round_);
+        if (daemon_sent_older())
+            return sample_.arrival <= order_.sent_through || !(risks_missed || risks_unheard);
         if (daemon_may_have_sent_older()) {
             // After a recent value of the daemon's, the reader has no unstored one left to lose.
             // Behind a failed link, the daemon's value is more likely the earlier of the two.
