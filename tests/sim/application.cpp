@@ -232,7 +232,7 @@ ModelWriter& Application::create_writer(const EndpointChoice& choice,
                                         const ModelWriter* database) {
     const EntityKind kind = choice.keyed ? EntityKind::writer_with_key : EntityKind::writer_no_key;
     const EntityId id{(next_entity_++ << 8U) | static_cast<std::uint32_t>(kind)};
-    writers_.push_back(std::make_unique<ModelWriter>(announce(choice, id),
+    writers_.push_back(std::make_unique<ModelWriter>(announce(choice, id, to_timestamp(now.wall)),
                                                      choice.applies_depth ? choice.depth : 0));
     if (database != nullptr) writers_.back()->restore(*database);
     for (const auto& [guid, reader] : sedp_.readers())

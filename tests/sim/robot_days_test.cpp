@@ -191,6 +191,7 @@ TEST_CASE("robot days: rare situations of crash cover beyond the usual seeds", "
         {"the link drops while a round waits, and the launch ends in the outage", 740386191},
         {"the link drops while a round waits, after the publisher has answered", 577715368},
         {"a link that drops twice hides a subscriber that has met the publisher", 577713897},
+        {"a publisher writes and crashes before the end of an outage is noticed", 771839043},
     }));
     INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);
     const Plan plan = generate_day_with_launches(seed);
@@ -229,6 +230,8 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"a node creates a VOLATILE subscriber while the link is down", 740386983},
         {"a map's publisher is silent behind a failed link, and another has no map yet", 577716377},
         {"only a copy has shown that the clock of a delayed frame is right", 577717277},
+        {"a link hides a subscriber from the daemon while a tool reaches it", 771836863},
+        {"after a restart, a subscriber with a remote frame seems confined", 771839361},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

@@ -13,8 +13,10 @@ namespace durability::service {
 
 class IncarnationCheck {
   public:
-    explicit IncarnationCheck(const store::WriterResumed& stored)
-        : last_(stored.writer.last_safe),
+    // `created`: when the writer was created, if its samples can lose to a stronger writer's.
+    IncarnationCheck(const store::WriterResumed& stored, Timestamp created)
+        : created_(created),
+          last_(stored.writer.last_safe),
           newest_(stored.newest),
           is_exact_(stored.is_exact),
           written_(stored.written) {}
@@ -31,15 +33,23 @@ class IncarnationCheck {
         // stronger writer, and so be newer than anything stored.
         if (const auto stored = written_.find(sample.number); stored != written_.end())
             has_database_ |= std::chrono::abs(written - to_wall_time(stored->second)) <= rounding;
-        if (has_database_) return false;
+        if (has_database_ || (!is_exact_ && is_of_earlier_run(written))) return false;
         if (!newest_.valid()) return true;
         const Duration later = written - to_wall_time(newest_);
         return later > rounding || (is_exact_ && sample.number == last_ && later < -rounding);
     }
 
   private:
+    // An application's own timestamps can be a little older, or count from another epoch.
+    [[nodiscard]] bool is_of_earlier_run(WallTime written) const {
+        if (!created_.valid()) return false;
+        const Duration age = to_wall_time(created_) - written;
+        return age > std::chrono::milliseconds{100} && age < std::chrono::years{1};
+    }
+
     // The database keeps nanoseconds, and the wire fractions of a second.
     static constexpr Duration rounding = std::chrono::microseconds{1};
+    Timestamp created_;
     SequenceNumber last_;
     Timestamp newest_;
     bool is_exact_;

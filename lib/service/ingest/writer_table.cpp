@@ -262,9 +262,13 @@ const discovery::EndpointData* WriterTable::on_resumed(const store::WriterResume
     const bool is_checked = writer.is_resumed && writer.source != writer.data.guid && !is_same;
     writer.stored_through =
         is_checked ? SequenceNumber{} : std::max(writer.stored_through, resumed.writer.last_safe);
-    if (is_checked)
+    if (is_checked) {
+        const bool is_exclusive = group.meta.key.ownership == OwnershipKind::exclusive;
         checks_.insert_or_assign(
-            writer.data.guid, IncarnationCheck(with_earlier_runs(resumed, group, writer.source)));
+            writer.data.guid,
+            IncarnationCheck(with_earlier_runs(resumed, group, writer.source),
+                             is_exclusive ? writer.data.created : invalid_timestamp));
+    }
     match(
         group, writer, is_relayed || is_checked ? SequenceNumber{} : resumed.writer.last_safe, now);
     if (sources_.is_listed_after_crash(writer.data, participant_.spdp()))

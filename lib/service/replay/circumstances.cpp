@@ -55,12 +55,13 @@ bool has_remote_value(const ReaderScope& scope) {
     const auto is_missed = [](const MissedSamples::Entry& entry) {
         return !entry.location.is_local;
     };
-    const auto has_written = [](const auto& entry) {
-        return !entry.second.location.is_local && entry.second.has_written;
-    };
     return std::ranges::any_of(scope.competing_groups(), [&](const ServedGroup* group) {
+        const auto is_remote = [&](const Guid& source) {
+            return (group->has_writer_of(source) || group->returning.contains(source)) &&
+                   scope.facts.writer_state(*group, source, scope.reader).host != 0;
+        };
         return std::ranges::any_of(group->missed.all(), is_missed) ||
-               std::ranges::any_of(group->writers, has_written);
+               std::ranges::any_of(group->authors, is_remote);
     });
 }
 

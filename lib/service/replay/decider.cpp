@@ -110,7 +110,8 @@ class CoverDecider final : public Decider {
     bool has_windows() const override { return false; }
     std::optional<Outage> outage(const Reachability::Answer& answer) const override {
         if (answer.silence != Reachability::Silence::unreachable) return std::nullopt;
-        return Outage{answer.silent_since.value()};
+        // The link may have returned at any time after the last lost probe.
+        return Outage{.since = answer.silent_since.value(), .until = answer.silent_until};
     }
     // A writer that answers once after the outage is trusted to repair it.
     Duration repair_time() const override { return {}; }

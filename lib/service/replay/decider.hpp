@@ -21,6 +21,7 @@ namespace durability::service {
 struct Outage {
     MonoTime since;
     Reachability::Silence silence{Reachability::Silence::unreachable};
+    MonoTime until{MonoTime::max()};  // later samples are not resent for this outage
 
     [[nodiscard]] bool is_long() const { return silence == Reachability::Silence::unreachable; }
 };

@@ -86,11 +86,14 @@ bool has_endpoint(const ServedGroup& group, const Guid& source, bool has_lease) 
     return group.has_writer_of(source) || (group.policy.is_cover() && has_lease);
 }
 
-// Whether the publisher may have run while the reader existed.
+// Whether the publisher may have run while the reader existed. A link can hide a reader for long.
 bool was_live_with(const PublisherLife& life, const LateReader& reader) {
+    const bool may_be_older = reader.data.created.valid() && !reader.location.is_local;
+    const MonoTime since =
+        std::min(reader.present_since, may_be_older ? reader.created : MonoTime::max());
     return life.publisher.origin == Publisher::Origin::discovered &&
            (life.publisher.is_live() || reader.entry == LateReader::Entry::returned ||
-            life.ended > reader.present_since);
+            life.ended > since);
 }
 
 // The part of a writer's state that follows from its stored record.

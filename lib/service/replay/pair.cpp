@@ -52,6 +52,10 @@ void Pair::on_answer(SequenceRange held, MonoTime now) {
     // A writer that could not answer could not reach the reader either.
     if (before == Answer::none && phase_ != Phase::settled) {
         window_.since = now;
+        // After an outage, only a periodic announcement tells each of the other.
+        if (window_.is_between_hosts)
+            window_.if_responsive = window_.timeout =
+                std::max(window_.timeout, Timing::periodic_repair);
         phase_ = Phase::open;
         due_ = now;
     }

@@ -40,12 +40,14 @@ Reachability::Step Reachability::step(
             Answer& answer = result.answers.emplace_back(Answer{participant, {}});
             if (peer.unanswered > 1) answer.silent_since = peer.heard_before;
             answer.silence = silence_of(peer.unanswered);
+            answer.silent_until = peer.last_lost_probe;
             peer.unanswered = 0;
             peer.answered = *heard;
             peer.is_monitored = *heard < peer.until;
             if (!peer.is_monitored) continue;
         }
         if (peer.unanswered++ > 0) peer.missed = now;
+        peer.last_lost_probe = std::exchange(peer.last_probe, now);
         peer.heard_before = *heard;
         if (peer.unanswered == probes_before_outage + 1)
             result.outages.emplace_back(participant, *heard);

@@ -39,6 +39,7 @@ class Reachability {
         // When it was last heard before it left a probe unanswered. Nothing: it answered at once.
         std::optional<MonoTime> silent_since;
         Silence silence{Silence::none};
+        MonoTime silent_until{};  // when the last probe without an answer was sent
     };
     struct Step {
         std::vector<GuidPrefix> probes;
@@ -78,6 +79,8 @@ class Reachability {
         // Probes are counted instead of time, so that a stall of the daemon is no outage.
         int unanswered{0};
         MonoTime heard_before{};  // the first unanswered probe
+        MonoTime last_probe{};
+        MonoTime last_lost_probe{};
         MonoTime answered{MonoTime::min()};
         MonoTime missed{MonoTime::min()};
         MonoTime met{MonoTime::max()};

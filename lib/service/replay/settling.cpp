@@ -309,6 +309,7 @@ bool Settling::on_reader_answered(const ReaderScope& scope, std::optional<Outage
         }
         return is_due || !ended.empty() || !unchecked_.empty();
     }
+    outage_until_ = outage->until;
     if (outage->silence >= Reachability::Silence::link_failure) open_outage_windows(scope, *outage);
     ask_cut_off_writers(scope, *outage);
     return true;
@@ -497,6 +498,11 @@ bool Settling::has_empty_writer(const ReaderScope& scope) const {
 void Settling::begin_search(const ReaderScope& scope, std::uint64_t samples_taken) {
     invariant(scope.reader.state == LateReader::State::waiting,
               "a round's doubts do not change once its search has begun");
+    for (const auto& [writer, pair] : pairs_) {
+        if (outage_until_ != MonoTime::max() &&
+            scope.evidence(writer, pair).last_stamped > outage_until_)
+            doubts_.lacks.erase(pair.traits.source);
+    }
     for (const auto& [source, lack] : std::exchange(doubts_.lacks, {}))
         round_doubts_.add(source, lack, doubts_.reason);
     Reordering& order = round_doubts_.order;

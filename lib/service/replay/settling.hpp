@@ -174,6 +174,7 @@ class Settling {
     bool has_replayed_dispose_{false};     // as the last sample of one of those
     MonoTime last_exit_{MonoTime::min()};  // of a writer that matched the reader
     MonoTime silent_since_{MonoTime::max()};
+    MonoTime outage_until_{MonoTime::max()};  // see Outage::until
     bool has_record_{false};
     bool was_served_earlier_{false};  // the reader has values from an earlier run of the daemon
     // The reader was reachable for the arrivals up to this one. It lags, to spare the disk.

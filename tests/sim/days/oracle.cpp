@@ -375,7 +375,7 @@ class DayRules {
             return false;
         const auto hides = [&](const Period& outage) {
             return Period{outage.from - time_to_record, outage.to + time_to_rediscover}.contains(
-                {published(message), is_kept_ ? std::min(dropped, reception) : writer.life.to});
+                {published(message), is_kept_ ? std::min(dropped, reception) : dropped});
         };
         if (published(message) + time_in_flight + 2 * plan_.link_delay > reception ||
             std::ranges::any_of(timeline_.daemon_down[host], hides))
