@@ -232,6 +232,9 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"only a copy has shown that the clock of a delayed frame is right", 577717277},
         {"a link hides a subscriber from the daemon while a tool reaches it", 771836863},
         {"after a restart, a subscriber with a remote frame seems confined", 771839361},
+        {"a delayed frame comes first as a copy, and then from its publisher", 296830889},
+        {"after two outages, subscribers are discovered before the publisher beside them",
+         296832248},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

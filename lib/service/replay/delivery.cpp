@@ -134,18 +134,20 @@ void Delivery::add_reader(LateReader added, Now now) {
 }
 
 // The link to another host may have come up just now, and writers with newer values may be behind
-// it. A poll of that host ends the wait, unless the reader itself has had an outage.
+// it. A poll of that host ends the wait, unless the reader has had an outage. The wait is also
+// whole for an old reader of writers that may keep no history, because no repeat could correct a
+// value.
 void Delivery::await_link(LateReader& reader, MonoTime now) const {
     const bool is_found_late = reader.data.created.valid() && !reader.precedes_daemon &&
                                after(reader.created, Timing::unreachable) < now &&
-                               now > group_.opened &&
-                               group_.meta.key.durability > DurabilityKind::transient_local;
+                               now > group_.opened;
+    const bool is_latched = group_.meta.key.durability <= DurabilityKind::transient_local;
     const bool is_cover = group_.policy.is_cover();
     if (reader.was_cut_off || ((is_found_late || is_cover || reader.is_on_returned_host) &&
                                !reader.location.is_on_this_machine()))
         reader.link_settles = after(now, Timing::periodic_repair);
     if (is_cover ? reader.entry != LateReader::Entry::returned
-                 : reader.is_on_returned_host && !reader.was_cut_off && !is_found_late)
+                 : !reader.was_cut_off && (is_latched || !is_found_late))
         reader.host_poll = LateReader::HostPoll::possible;
 }
 
@@ -444,8 +446,13 @@ bool Delivery::on_writer_silence(const SourceWriter& writer,
 }
 
 void Delivery::on_writer_unconfined(const Guid& source, MonoTime now) {
+    const auto has_source = [&](const ServedGroup* group) {
+        return group->authors.contains(source) || group->has_writer_of(source);
+    };
     for (auto& [guid, reader] : readers_) {
-        if (!reader.wants_history() || reader.location.is_local) continue;
+        if (!reader.wants_history() || reader.location.is_local ||
+            std::ranges::none_of(facts_.competing_groups(group_, reader), has_source))
+            continue;
         reader.settling.on_writer_unconfined(scope(reader, now), source);
         // The source's values may outdate the operations that the round has deferred.
         if (reader.state != State::monitoring || reader.decision.deferred.empty()) continue;

@@ -373,6 +373,17 @@ WriterEvidence DomainFacts::evidence(const Guid& writer,
     return known;
 }
 
+// Only the ingest participant hears the samples that may be all that crosses a flapping link.
+std::optional<WriterSilence> DomainFacts::recent_silence(const SourceWriter& writer,
+                                                         MonoTime now) const {
+    const auto* const owner = from_.writers.participants().find(writer.data.guid.prefix);
+    if (writer.location.is_on_this_machine() || owner == nullptr || owner->is_client() ||
+        now > after(owner->silence.until(), Timing::rediscovery))
+        return std::nullopt;
+    return WriterSilence{
+        owner->silence.since(), owner->silence.until(), to_duration(owner->data.lease)};
+}
+
 // A process that has been heard since the start gets as long again to announce its writers.
 MonoTime DomainFacts::returning_until(const ServedGroup& group) const {
     const Duration timeout = context_.timing().writer_answer;

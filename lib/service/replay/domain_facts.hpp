@@ -85,6 +85,9 @@ class DomainFacts final : public DeliveryFacts {
         return *from_.replay.replay_writer(open.replay.guid.entity);
     }
     // Whether the writer sends a key hash with every sample, as Fast DDS does.
+    // Nothing: the writer is on this machine, or has had time to discover its readers again.
+    [[nodiscard]] std::optional<WriterSilence> recent_silence(const SourceWriter& writer,
+                                                              MonoTime now) const;
     [[nodiscard]] bool sends_key_hashes(const Guid& source) const;
 
   private:

@@ -284,15 +284,10 @@ void Replay::note_unreached(const ServedGroup& group, MonoTime now) {
 
 void Replay::note_silent_writers(const ServedGroup& group, MonoTime now) {
     for (const auto& [guid, writer] : group.writers) {
-        if (writer.location.is_on_this_machine()) continue;
-        const discovery::RemoteParticipant* const owner = participant_.spdp().find(guid.prefix);
-        if (owner == nullptr || owner->is_client() ||
-            now > after(owner->silence.until(), Timing::rediscovery))
-            continue;
-        const WriterSilence silence{
-            owner->silence.since(), owner->silence.until(), to_duration(owner->data.lease)};
+        const std::optional<WriterSilence> silence = facts_.recent_silence(writer, now);
+        if (!silence) continue;
         for (Delivery* delivery : deliveries_.of_group(group)) {
-            if (delivery->on_writer_silence(writer, silence, now)) deliveries_.wake(*delivery);
+            if (delivery->on_writer_silence(writer, *silence, now)) deliveries_.wake(*delivery);
         }
     }
 }

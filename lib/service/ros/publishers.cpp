@@ -54,7 +54,9 @@ void Publishers::on_sample(ServedGroup& group,
     if (known.outdated_for != Publisher::Readers::none) cover_ends_.on_current(source);
     const bool may_have_frames = is_static_transforms(group.meta.key);
     if (!may_have_frames && !group.policy.is_cover()) return;
-    const WriteOrder order = sources_.on_write(source, meta.source_timestamp, is_copy);
+    // A writer that is discovered after a copy of its sample sends that sample again.
+    const WriteOrder order = sources_.on_write(
+        source, meta.source_timestamp, is_copy || meta.id.number <= known.copied_through);
     if (may_have_frames) frames_.on_sample(group, source, order, payload);
 }
 

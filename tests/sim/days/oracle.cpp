@@ -50,6 +50,19 @@ std::vector<RosMessage> split_by_frame(const RosMessage& message) {
     return parts;
 }
 
+// Whether the subscriber already holds each part of `received[index]`, so that nothing changes.
+bool is_current(std::span<const Reception> received, std::size_t index) {
+    const auto before = received.first(index);
+    return std::ranges::all_of(
+        split_by_frame(received[index].message), [&](const RosMessage& part) {
+            const auto last =
+                std::find_if(before.rbegin(), before.rend(), [&](const Reception& one) {
+                    return concern_the_same(part, one.message);
+                });
+            return last != before.rend() && !last->daemon && last->message.value == part.value;
+        });
+}
+
 bool is_latched_node(const EndpointLife& endpoint) {
     return endpoint.qos.is_latched && !endpoint.node.is_tool();
 }
@@ -128,7 +141,7 @@ class DayRules {
                                                  std::size_t index) const {
         const Reception& extra = received[index];
         const Duration end = std::min(subscriber.life.to, plan_.length) - time_to_serve;
-        if (extra.at > end) return std::nullopt;
+        if (extra.at > end || is_current(received, index)) return std::nullopt;
         for (const RosMessage& part : split_by_frame(extra.message)) {
             const auto concerns = [&](const Reception& one) {
                 return concern_the_same(part, one.message);
@@ -430,7 +443,7 @@ class DayRules {
                 fault = Fault::resent;
             }
             if (other >= index || published(message.value) <= written ||
-                has_outlived(received[index], message.value))
+                has_outlived(received[index], message.value) || is_current(received, index))
                 continue;
             if (!could_see(received[index].daemon.value_or(0), message.value, received[index].at) ||
                 is_undiscovered(subscriber, received[index], message.value)) {
