@@ -73,7 +73,7 @@ struct Run : test::ServiceContext {
     void write(const Guid& guid, char frame = 'a') {
         now.wall += 1s;
         SampleMeta sample;
-        sample.id.writer = guid;
+        sample.id = {guid, SequenceNumber{1}};
         sample.source_timestamp = to_timestamp(now.wall);
         publishers.on_sample(group, sample, transform_to(frame), false);
     }

@@ -235,6 +235,8 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"a delayed frame comes first as a copy, and then from its publisher", 296830889},
         {"after two outages, subscribers are discovered before the publisher beside them",
          296832248},
+        {"a map's node restarts confined, while an older map of another host remains", 95923223},
+        {"the copy of a map arrives before its live publisher is discovered", 95925444},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

@@ -56,6 +56,21 @@ TEST_CASE("readers that ask for TRANSIENT_LOCAL may come one after the other") {
     }
 }
 
+TEST_CASE("a reader that is created during the replay to a sibling of depth 1 is unconfirmed") {
+    Legacy legacy;
+    World& world = legacy.world;
+    Application& listener = world.start_application(vendor::eclipse);
+    const AppReader& shallow = world.create_reader(listener, {.depth = 1});
+    REQUIRE(world.run_until([&] { return shallow.count() > 0; }, 5s));
+    const Guid deep = world.create_reader(listener, transient_local).data.guid;
+    world.run(5s);
+    const std::vector<ReaderStatus> readers = world.daemon().status().readers;
+    const auto status = std::ranges::find(readers, deep, &ReaderStatus::guid);
+    REQUIRE(status != readers.end());
+    CHECK(status->state == "unconfirmed");
+    CHECK_THAT(status->reason, Catch::Contains("was created while a reader of depth 1"));
+}
+
 TEST_CASE("readers that come within milliseconds get their history once each") {
     for (const VendorId readers : both_vendors) {
         for (const Duration apart : {Duration{0}, Duration{1ms}, Duration{3ms}}) {

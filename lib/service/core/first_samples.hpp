@@ -29,6 +29,7 @@ class FirstSamples {
         has_backlog_ = true;
     }
 
+    [[nodiscard]] bool empty() const { return began_ == MonoTime::max(); }
     [[nodiscard]] SequenceNumber first_number() const { return first_number_; }
     [[nodiscard]] MonoTime last_arrived() const { return last_arrived_; }
     [[nodiscard]] WallTime last_written() const { return last_written_; }

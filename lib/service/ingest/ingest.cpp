@@ -176,9 +176,13 @@ bool Ingest::move_live(ServedGroup& confined, const discovery::EndpointData& wri
     const ServedGroup* const group = opener_.open_for(writer, key, now);
     if (group == nullptr || group->state != ServedGroup::State::open) return false;
     const Guid source = confined.writers.at(writer.guid).source;
+    const FirstSamples first_samples = confined.writers.at(writer.guid).first_samples;
     writers_.release(confined, writer.guid, now);
     if (!confined.authors.contains(source)) moves_.leave(confined, source, now);
     on_writer_found(writer, now);
+    // The moved samples still compete with the backlogs of the writers that are found next.
+    if (ServedGroup* const moved_to = context_.groups.of_writer(writer.guid))
+        moved_to->writers.at(writer.guid).first_samples = first_samples;
     return true;
 }
 

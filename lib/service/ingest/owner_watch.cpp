@@ -120,6 +120,12 @@ void OwnerWatch::remove_writer(ServedGroup& group, SourceWriter& writer, bool ha
     if (has_exited && writer.source != writer.data.guid && !group.meta.key.stays_on_host &&
         may_have_claims(group, writer) && next_run_of(group, writer) == nullptr)
         save_lapse(writer.source, now.wall);
+    // The source is not retired while the lease of its crashed earlier run lasts.
+    const auto is_other_run = [&](const auto& entry) {
+        return &entry.second != &writer && entry.second.source == writer.source;
+    };
+    if (has_exited && std::ranges::any_of(group.writers, is_other_run))
+        end_claims(writer.data.guid, now.wall);
     update(group, found->second, now);
 }
 

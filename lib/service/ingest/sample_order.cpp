@@ -86,7 +86,7 @@ bool SampleOrder::yields_to(const ServedGroup& group,
                             const SourceWriter& writer,
                             const SourceWriter& other) const {
     const bool has_same_host = share_host(writer.location, other.location);
-    if (other.samples > 0)
+    if (other.samples > 0 || !other.first_samples.empty())
         return writer.first_samples.yields_to(other.first_samples, has_same_host, group.opened);
     const Guid& endpoint = sources_.of(other.source).endpoint;
     return has_same_host && sources_.contains(other.source) &&
@@ -149,9 +149,9 @@ void SampleOrder::note_overtaken(const ServedGroup& group,
             until = std::max(until, std::min(rival->last_written, *verified_at));
         for (const auto& [guid, other] : rival->writers) {
             if (!verified_at && yields_to(group, source, other))
-                until = std::max(
-                    until,
-                    other.samples > 0 ? other.first_samples.last_written() : rival->last_written);
+                until = std::max(until,
+                                 other.first_samples.empty() ? rival->last_written
+                                                             : other.first_samples.last_written());
         }
     }
     if (until > to_wall_time(written))
@@ -186,8 +186,9 @@ SampleOrder::Rank SampleOrder::rank(ServedGroup& group,
     if (order.clock_error == infinite_duration && sample.number > source.stored_through)
         check_order(group, source, written, now);
     group.last_written = std::max(group.last_written, written);
-    if (to_duration(source.data.qos.lifespan) != infinite_duration)
-        group.last_expiring = std::max(group.last_expiring, written);
+    if (const Duration lifespan = to_duration(source.data.qos.lifespan);
+        lifespan != infinite_duration)
+        group.expiring.note(written, lifespan, now);
     return order;
 }
 

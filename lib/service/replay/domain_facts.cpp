@@ -100,7 +100,7 @@ bool was_live_with(const PublisherLife& life, const LateReader& reader) {
 WriterState recorded_state(const ServedGroup& group,
                            const Publisher& publisher,
                            const LateReader& reader) {
-    WriterState state{group.handle, group.last_written, group.last_expiring};
+    WriterState state{group.handle, group.last_written};
     state.is_copy = publisher.origin == Publisher::Origin::copied;
     state.copied_through = publisher.copied_through;
     state.has_other_type = have_other_type_hash(group.replay.qos, reader.data.qos);

@@ -83,6 +83,12 @@ void Settling::start(const ReaderScope& scope, const GuidPrefix& process) {
         for (const auto& [guid, writer] : group->writers)
             on_matched(scope, writer);
     }
+    // A window that was opened for another group has followed that group's depth.
+    for (const auto& [guid, writer] : scope.group.writers) {
+        if (pairs_.contains(guid) && scope.decider().has_windows() && pairs_.at(guid).is_active() &&
+            !pairs_.at(guid).window().may_drop && keeps_too_little(writer, reader.rule))
+            open_discovery_window(scope, writer);
+    }
 }
 
 void Settling::restore_order(const ReaderScope& scope, const Covered& known) {

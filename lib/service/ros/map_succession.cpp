@@ -23,8 +23,10 @@ bool can_stand_in(const PublisherLife& later, const Publisher& old) {
 bool is_map_replaced(const PublisherLife& earlier, std::span<const PublisherLife* const> others) {
     if (earlier.publisher.is_live()) return false;
     return std::ranges::any_of(others, [&](const PublisherLife* other) {
-        const bool has_outlived =
-            other->publisher.is_live() && other->answer_order > earlier.end_order;
+        // The publisher of a copy may be live, and not discovered yet.
+        const bool has_outlived = earlier.publisher.origin != Publisher::Origin::copied &&
+                                  other->publisher.is_live() &&
+                                  other->answer_order > earlier.end_order;
         return (has_outlived || follows(earlier, *other)) &&
                can_stand_in(*other, earlier.publisher);
     });

@@ -95,13 +95,17 @@ void Succession::settle_nodes(ServedGroup& group) {
         changed.insert(&sources_.life_of(source));
     std::vector<const PublisherLife*> news = lives;
     std::erase_if(news, [&](const PublisherLife* life) { return !changed.contains(life); });
+    const bool has_confined_news = std::ranges::any_of(
+        news, [](const PublisherLife* life) { return life->publisher.location.is_confined; });
     std::vector<Guid> succeeded;
     std::vector<Guid> outdated;  // also by another node, whose samples are kept beside theirs
     for (const Guid& source : group.authors) {
         if (!sources_.contains(source)) continue;
         const PublisherLife& life = sources_.life_of(source);
-        const auto& others =
-            changed.contains(&life) || !life.publisher.frames.empty() ? lives : news;
+        // Against a confined successor, is_succeeded() also needs the older values.
+        const bool needs_all = changed.contains(&life) || !life.publisher.frames.empty() ||
+                               (has_confined_news && !life.publisher.location.is_confined);
+        const auto& others = needs_all ? lives : news;
         const auto may_succeed = [&](const PublisherLife* other) {
             return other->appeared > life.appeared &&
                    (is_kept_map(group) || has_same_identity(life.publisher, other->publisher));

@@ -118,8 +118,17 @@ bool is_succeeded(const PublisherLife& earlier,
         });
     };
     if (!old.frames.empty() && std::ranges::all_of(old.frames, is_published_again)) return true;
+    // Readers on other hosts get nothing of a confined successor, and would fall back on that
+    // value.
+    const auto is_older_value = [&](const PublisherLife* other) {
+        return !other->publisher.location.is_confined && other->first_write < earlier.first_write;
+    };
+    const bool hides_older = has_one_value && old.origin == Publisher::Origin::discovered &&
+                             !old.location.is_confined &&
+                             std::ranges::any_of(others, is_older_value);
     return std::ranges::any_of(others, [&](const PublisherLife* other) {
-        return is_successor(earlier, *other, has_one_value);
+        return is_successor(earlier, *other, has_one_value) &&
+               !(hides_older && other->publisher.location.is_confined);
     });
 }
 
