@@ -85,9 +85,9 @@ class ReplayReader {
     }
     [[nodiscard]] const ReaderShare& share() const { return share_; }
     [[nodiscard]] SequenceNumber acked() const { return acked_; }
-    // Of its samples, sent at least once, and acknowledged.
     // When a sample, or a part of one, was last sent or repaired.
     [[nodiscard]] MonoTime last_sent() const { return last_sent_; }
+    // Of its samples, sent at least once, and acknowledged.
     [[nodiscard]] std::uint64_t samples_sent() const { return share_.samples_below(next_send_); }
     [[nodiscard]] std::uint64_t samples_acknowledged() const {
         return share_.samples_below(acked_);

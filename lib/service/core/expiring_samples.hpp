@@ -17,7 +17,7 @@ class ExpiringSamples {
         const auto ticks = static_cast<std::uint64_t>(lifespan.count());
         Entry& entry = by_magnitude_[std::bit_width(ticks)];
         entry.last_written = std::max(entry.last_written, written);
-        const Duration age = std::max(now.wall - written, Duration{});
+        const Duration age = std::min(std::max(now.wall - written, Duration{}), lifespan);
         entry.first_expiry = std::min(entry.first_expiry, after(now.mono, lifespan - age));
     }
 

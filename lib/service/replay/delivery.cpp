@@ -134,9 +134,8 @@ void Delivery::add_reader(LateReader added, Now now) {
 }
 
 // The link to another host may have come up just now, and writers with newer values may be behind
-// it. A poll of that host ends the wait, unless the reader has had an outage. The wait is also
-// whole for an old reader of writers that may keep no history, because no repeat could correct a
-// value.
+// it. A poll of that host ends the wait, unless the reader has had an outage, or was found late and
+// may have values of writers without a history, which no repeat could restore.
 void Delivery::await_link(LateReader& reader, MonoTime now) const {
     const bool is_found_late = reader.data.created.valid() && !reader.precedes_daemon &&
                                after(reader.created, Timing::unreachable) < now &&

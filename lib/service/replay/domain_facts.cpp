@@ -182,9 +182,9 @@ LateReader DomainFacts::describe(const ServedGroup& group,
     late.present_since = std::min(late.present_since, now.mono - Timing::endpoint_discovery);
     late.is_on_returned_host =
         now.mono < after(from_.reachability.returned(late.location.host), Timing::unreachable);
-    late.follows_outage =
-        group.policy.is_cover() && reader.created.valid() &&
-        now.mono < after(from_.reachability.missed(late.location.host), Timing::periodic_repair);
+    late.follows_outage = group.policy.is_cover() && reader.created.valid() &&
+                          now.mono < after(from_.reachability.last_unreachable(late.location.host),
+                                           Timing::periodic_repair);
     return late;
 }
 

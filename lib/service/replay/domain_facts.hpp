@@ -84,10 +84,10 @@ class DomainFacts final : public DeliveryFacts {
     [[nodiscard]] const rtps::ReplayWriter& replay_writer(const ServedGroup& open) const override {
         return *from_.replay.replay_writer(open.replay.guid.entity);
     }
-    // Whether the writer sends a key hash with every sample, as Fast DDS does.
     // Nothing: the writer is on this machine, or has had time to discover its readers again.
     [[nodiscard]] std::optional<WriterSilence> recent_silence(const SourceWriter& writer,
                                                               MonoTime now) const;
+    // Whether the writer sends a key hash with every sample, as Fast DDS does.
     [[nodiscard]] bool sends_key_hashes(const Guid& source) const;
 
   private:

@@ -68,7 +68,7 @@ struct LateReader {
     bool knew_earlier_run{false};     // under the daemon's present identity
     bool was_cut_off{false};          // so its writers may have to discover it again
     bool is_on_returned_host{false};  // all leases of its host had expired until just now
-    bool follows_outage{false};  // it was discovered just after its host had left probes unanswered
+    bool follows_outage{false};  // a process of its host was unreachable just before its discovery
     bool has_other_type{false};  // its ROS 2 type hash differs from that of the samples
     bool ignores_vendor_policies{false};  // it accepts a requested one only from its own vendor
     OrderingRule rule;

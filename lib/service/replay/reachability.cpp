@@ -49,6 +49,7 @@ Reachability::Step Reachability::step(
         if (peer.unanswered++ > 0) peer.missed = now;
         peer.last_lost_probe = std::exchange(peer.last_probe, now);
         peer.heard_before = *heard;
+        if (peer.unanswered > probes_before_outage) peer.last_unreachable = now;
         if (peer.unanswered == probes_before_outage + 1)
             result.outages.emplace_back(participant, *heard);
         result.probes.push_back(participant);
@@ -95,10 +96,10 @@ bool Reachability::was_cut_off(const std::string& host, MonoTime from, MonoTime 
            to < absence->second.second;
 }
 
-MonoTime Reachability::missed(const std::string& host) const {
+MonoTime Reachability::last_unreachable(const std::string& host) const {
     MonoTime last = MonoTime::min();
     for (const auto& [participant, its_host] : hosts_) {
-        if (its_host == host) last = std::max(last, missed(participant));
+        if (its_host == host) last = std::max(last, find(participant).last_unreachable);
     }
     return last;
 }

@@ -59,8 +59,8 @@ class Reachability {
     [[nodiscard]] MonoTime missed(const GuidPrefix& participant) const {
         return find(participant).missed;
     }
-    // The same for any participant of the host.
-    [[nodiscard]] MonoTime missed(const std::string& host) const;
+    // When any participant of the host was last found unreachable. min(): never.
+    [[nodiscard]] MonoTime last_unreachable(const std::string& host) const;
     // When another application has met the participant at the latest, if that takes
     // Timing::discovery_margin times as long as it took the daemon, which found it at `found`.
     [[nodiscard]] MonoTime discovered_by(const GuidPrefix& participant, MonoTime found) const;
@@ -83,6 +83,7 @@ class Reachability {
         MonoTime last_lost_probe{};
         MonoTime answered{MonoTime::min()};
         MonoTime missed{MonoTime::min()};
+        MonoTime last_unreachable{MonoTime::min()};
         MonoTime met{MonoTime::max()};
     };
     [[nodiscard]] Peer find(const GuidPrefix& participant) const;

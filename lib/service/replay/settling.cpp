@@ -504,6 +504,7 @@ bool Settling::has_empty_writer(const ReaderScope& scope) const {
 void Settling::begin_search(const ReaderScope& scope, std::uint64_t samples_taken) {
     invariant(scope.reader.state == LateReader::State::waiting,
               "a round's doubts do not change once its search has begun");
+    // Crash cover resends nothing of a writer that may have written after the link had returned.
     for (const auto& [writer, pair] : pairs_) {
         if (outage_until_ != MonoTime::max() &&
             scope.evidence(writer, pair).last_stamped > outage_until_)

@@ -54,7 +54,7 @@ class Settling {
     // The daemon sends a value, in the round of `sender`: the same reader with any group.
     // `is_outdated`: only a sibling reader needs the value.
     void on_sent(const LateReader& sender, const store::ListedSample& value, bool is_outdated);
-    // The reader has acknowledged those values late, and had them by the time of that arrival.
+    // See Reordering::sent_through.
     void on_late_acknowledgement(Arrival arrival) { doubts_.order.sent_through = arrival; }
     // Another daemon serves the reader, or none can. This daemon answers only for what it has sent.
     void on_not_served() {

@@ -118,8 +118,7 @@ bool is_succeeded(const PublisherLife& earlier,
         });
     };
     if (!old.frames.empty() && std::ranges::all_of(old.frames, is_published_again)) return true;
-    // Readers on other hosts get nothing of a confined successor, and would fall back on that
-    // value.
+    // Other hosts get nothing of a confined successor, and must not fall back on an older value.
     const auto is_older_value = [&](const PublisherLife* other) {
         return !other->publisher.location.is_confined && other->first_write < earlier.first_write;
     };

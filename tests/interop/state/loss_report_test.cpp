@@ -3,11 +3,22 @@
 
 #include <catch2/catch.hpp>
 
+#include <csignal>
+
 namespace durability::interop::state::loss_report_test {
 namespace {
 
 Words persistent_table() {
     return {"--topic", "table", "--type", "keyed", "--durability", "persistent"};
+}
+
+// The daemon is paused, because on a busy machine it could match the writer before the first write.
+Peer publish_before_match(World& world, const Words& options) {
+    world.daemon().kill(SIGSTOP);
+    Peer writer = publish(
+        world, Vendor::cyclone, options + Words{"--wait-matched", "0", "--ops", "w1 w2 w3"});
+    world.daemon().kill(SIGCONT);
+    return writer;
 }
 
 void check_loss_is_named(const World& world, const Words& parts) {
@@ -37,10 +48,7 @@ TEST_CASE("12,000 keys with the default QoS name the limit that evicts, and its 
 TEST_CASE("what a Cyclone DDS writer writes before its first match is named as lost") {
     World world;
     world.start_daemon();
-    const Peer writer =
-        publish(world,
-                Vendor::cyclone,
-                persistent_table() + Words{"--wait-matched", "0", "--ops", "w1 w2 w3"});
+    const Peer writer = publish_before_match(world, persistent_table());
     check_loss_is_named(world, {"3 samples", "durabilityd-client(7)", "TRANSIENT_LOCAL"});
     CHECK(kept_samples(world, "table") == 0);
     world.stop_daemon();
@@ -53,9 +61,8 @@ bool is_incomplete(const World& world) {
 }
 
 // A writer writes before its first match, and ends.
-void lose_samples(const World& world, const Words& topic) {
-    const Peer writer =
-        publish(world, Vendor::cyclone, topic + Words{"--wait-matched", "0", "--ops", "w1 w2 w3"});
+void lose_samples(World& world, const Words& topic) {
+    const Peer writer = publish_before_match(world, topic);
     check_event(world, "TopicIncomplete", {"3 samples"});
     end_last_writer(world, *writer, "table");
 }
@@ -94,8 +101,8 @@ TEST_CASE("a history without a key is complete again when newer values fill its 
 TEST_CASE("a loss ends when its samples would have expired") {
     World world;
     world.start_daemon();
-    const Words early{"--lifespan", "500", "--wait-matched", "0", "--ops", "w1 w2 w3"};
-    const Peer writer = publish(world, Vendor::cyclone, persistent_table() + early);
+    const Peer writer =
+        publish_before_match(world, persistent_table() + Words{"--lifespan", "500"});
     check_event(world, "TopicIncomplete", {"3 samples"});
     CHECK(test::wait_until([&] { return !is_incomplete(world); }, patience));
 }

@@ -44,7 +44,7 @@ struct Reordering {
 
     // The last value that the daemon sent, by OrderingRule::series_of().
     std::unordered_map<std::uint64_t, store::ListedSample> sent{};
-    // The later arrivals came long after the last transmission of those, whose ACKNACK was late.
+    // Set by a late ACKNACK: the reader had the values of `sent` before any later sample arrived.
     Arrival sent_through{store::max_arrival};
     // Sources whose own history may have arrived after the newer values of others.
     std::set<Guid> competing{};
