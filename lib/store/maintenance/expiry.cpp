@@ -173,37 +173,38 @@ bool Expiry::is_left_disposed(const Group& group,
     return false;
 }
 
-void Expiry::purge_ended_instances(Group& group, History& history, WallTime now) {
+bool Expiry::settle_ending(Group& group, History& history, History::Ending& ending, WallTime now) {
     const Duration delay = group.meta.contract.cleanup_delay;
     SampleIndex& index = history.index;
     const bool needs_dispose = group.meta.contract.cleanup == ContractCleanup::disposed;
-    const auto settled = [&](History::Ending& ending) {
-        const SampleIndex::InstanceId id = ending.instance;
-        if (index.count_of(id) == 0) return true;
-        const SampleIndex::Entry& newest = index.at(index.instance(id).newest);
-        if (newest.arrival != ending.arrival) return true;  // it lives again, or ended once more
-        if (delay == infinite_duration) return false;
-        if (needs_dispose && !is_left_disposed(group, index.instance(id).key, ending, now))
-            return false;
-        if (clock_.age_of(ending.since).certain < delay) return false;
-        const std::vector<SampleIndex::Entry> samples = samples_of(index, id);
-        if (is_disposed(samples)) {
-            // It ended what every writer had written of the instance, in whatever history.
-            const InstanceKey key = index.instance(id).key;
-            if (samples_of_instance(group, key).back().arrival != ending.arrival) return true;
-            if (hides_value(groups_, group, key, newest)) return false;
-            for (const auto& each : group.histories)
-                remove_instance(each->index, each->index.find_instance(key), evictor_.pending());
-        } else if (!holders_of(segments_, group, samples).have_all_left) {
-            return false;  // what a writer has left that is gone has a date of its own
-        } else {
-            remove_instance(index, id, evictor_.pending());
-        }
-        return true;
-    };
+    const SampleIndex::InstanceId id = ending.instance;
+    if (index.count_of(id) == 0) return true;
+    const SampleIndex::Entry& newest = index.at(index.instance(id).newest);
+    if (newest.arrival != ending.arrival) return true;  // it lives again, or ended once more
+    if (delay == infinite_duration) return false;
+    if (needs_dispose && !is_left_disposed(group, index.instance(id).key, ending, now))
+        return false;
+    if (clock_.age_of(ending.since).certain < delay) return false;
+    const std::vector<SampleIndex::Entry> samples = samples_of(index, id);
+    if (is_disposed(samples)) {
+        // It ended what every writer had written of the instance, in whatever history.
+        const InstanceKey key = index.instance(id).key;
+        if (samples_of_instance(group, key).back().arrival != ending.arrival) return true;
+        if (hides_value(groups_, group, key, newest)) return false;
+        for (const auto& each : group.histories)
+            remove_instance(each->index, each->index.find_instance(key), evictor_.pending());
+    } else if (!holders_of(segments_, group, samples).have_all_left) {
+        return false;  // what a writer has left that is gone has a date of its own
+    } else {
+        remove_instance(index, id, evictor_.pending());
+    }
+    return true;
+}
+
+void Expiry::purge_ended_instances(Group& group, History& history, WallTime now) {
     std::vector<History::Ending> open;
     for (History::Ending& ending : history.endings) {
-        if (!settled(ending)) open.push_back(ending);
+        if (!settle_ending(group, history, ending, now)) open.push_back(ending);
     }
     history.endings = std::move(open);
 }

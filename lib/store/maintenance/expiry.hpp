@@ -32,6 +32,11 @@ class Expiry : private ExpiryParts {
                                         const InstanceKey& key,
                                         History::Ending& ending,
                                         WallTime now) const;
+    // Purges the instance if it is due. False: the ending must be judged again by a later sweep.
+    [[nodiscard]] bool settle_ending(Group& group,
+                                     History& history,
+                                     History::Ending& ending,
+                                     WallTime now);
     // These three leave what they evict in Evictor::pending().
     void purge_ended_instances(Group& group, History& history, WallTime now);
     void purge_lifespan(Group& group, WallTime now);
