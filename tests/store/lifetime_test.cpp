@@ -398,6 +398,38 @@ TEST_CASE("a dispose stays while it hides an older value in another group of the
     CHECK(world.kept(disposed).empty());
 }
 
+TEST_CASE("such a dispose outlasts its LIFESPAN and its writer, and other instances do not") {
+    const bool has_lifespan = GENERATE(false, true);
+    CAPTURE(has_lifespan);
+    FaultyFileSystem files;
+    StoreWorld world(files);
+    REQUIRE(world.open(wall_at(t0)));
+    GroupMeta meta = keyed_topic("t", keep_last(1));
+    const GroupHandle other = world.group(meta);
+    meta.key.partitions = {"", "a"};
+    if (has_lifespan) {
+        meta.qos.lifespan = {10, 0};
+    } else {
+        meta.contract = with_delay(meta.contract, 10);
+    }
+    const GroupHandle disposed = world.group(meta);
+    world.append(other, w2, 1, payload_of(1), key_of(1), Lifecycle::data, wall_at(t0));
+    world.append(disposed, w1, 1, payload_of(2), key_of(2), Lifecycle::data, wall_at(t0));
+    world.append(disposed, w1, 2, {}, key_of(1), Lifecycle::dispose, wall_at(t0));
+    world.tell(WriterGone{disposed, w1, wall_at(t0)});
+    world.tell(Sweep{wall_at(t0 + 100), {}});
+    std::vector<Completion> answers;
+    world.store->execute(ListSamples{.group = disposed, .now = wall_at(t0 + 100)}, answers);
+    const auto& listed = std::get<SamplesListed>(answers.back());
+    REQUIRE(listed.samples.size() == 1);
+    CHECK(listed.samples[0].lifecycle == Lifecycle::dispose);
+    CHECK_FALSE(listed.samples[0].is_expired);
+
+    world.append(other, w2, 2, {}, key_of(1), Lifecycle::dispose, wall_at(t0 + 100));
+    world.tell(Sweep{wall_at(t0 + 110), {}});
+    CHECK(world.kept(disposed).empty());
+}
+
 TEST_CASE("with cleanup: disposed only disposed instances go, once their writers have ended") {
     FaultyFileSystem files;
     StoreWorld world(files);

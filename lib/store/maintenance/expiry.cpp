@@ -1,7 +1,7 @@
 #include "store/maintenance/expiry.hpp"
 
-#include "base/glob.hpp"
 #include "store/tables/arbiter.hpp"
+#include "store/tables/hidden_values.hpp"
 #include "store/tables/instances.hpp"
 
 namespace durability::store {
@@ -52,37 +52,6 @@ bool ends_later_value(const SegmentTable& segments,
                    other.source_timestamp > entry.source_timestamp &&
                    !is_expired(segments, group, other, now);
         });
-}
-
-// Whether readers of one partition may match both groups.
-bool may_share_readers(const GroupKey& one, const GroupKey& other) {
-    const auto names_of = [](const GroupKey& key) {
-        return key.partitions.empty() ? std::vector<std::string>{""} : key.partitions;
-    };
-    const auto may_match = [](const std::string& first, const std::string& second) {
-        return first == second || glob_matches(first, second) || glob_matches(second, first);
-    };
-    const std::vector<std::string> names = names_of(one);
-    return one.type == other.type && one.keyed == other.keyed &&
-           std::ranges::find_first_of(names, names_of(other), may_match) != names.end();
-}
-
-// Whether another group of the topic has an older value, which late readers would get without the
-// dispose.
-bool hides_value(const GroupTable& groups,
-                 const Group& group,
-                 const InstanceKey& key,
-                 const SampleIndex::Entry& dispose) {
-    return std::ranges::any_of(groups.of_topic(group.meta.key.topic), [&](const Group* other) {
-        if (other == &group || !may_share_readers(group.meta.key, other->meta.key)) return false;
-        const auto samples = samples_of_instance(*other, key);
-        return !is_disposed(samples) &&
-               std::ranges::any_of(samples, [&](const SampleIndex::Entry& one) {
-                   return holds_value(one.flags) &&
-                          (one.arrival < dispose.arrival ||
-                           one.source_timestamp < dispose.source_timestamp);
-               });
-    });
 }
 
 }  // namespace
@@ -158,8 +127,28 @@ void Expiry::expire_due_writers(Group& group) {
             if (segments_[id].dead_bytes() > 0) queue_.want(id);
         }
     }
+    if (!due.empty()) keep_hiding_disposes(group, due);
     add_surplus_writers(group, std::move(empty), due);
     if (!due.empty()) writers_.expire_writers(group, due);
+}
+
+void Expiry::keep_hiding_disposes(Group& group, std::vector<WriterIndex>& due) {
+    if (groups_.of_topic(group.meta.key.topic).size() < 2) return;
+    std::map<WriterIndex, std::set<SampleIndex::InstanceId>> kept;
+    visit_retained(group, [&](const SampleIndex::Entry& entry, const SampleIndex& index) {
+        const WriterIndex writer = segments_[entry.log].writer;
+        if (std::ranges::binary_search(due, writer) && hides_value(groups_, group, index, entry) &&
+            is_disposed(samples_of(index, entry.instance)))
+            kept[writer].insert(entry.instance);
+    });
+    if (kept.empty()) return;
+    std::erase_if(due, [&](WriterIndex writer) { return kept.contains(writer); });
+    for (const auto& [writer, instances] : kept)
+        group.writers[writer].is_overdue = false;
+    evictor_.evict_if(group, [&](const SampleIndex::Entry& entry) {
+        const auto instances = kept.find(segments_[entry.log].writer);
+        return instances != kept.end() && !instances->second.contains(entry.instance);
+    });
 }
 
 bool Expiry::is_left_disposed(const Group& group,
@@ -190,7 +179,8 @@ bool Expiry::settle_ending(Group& group, History& history, History::Ending& endi
         // It ended what every writer had written of the instance, in whatever history.
         const InstanceKey key = index.instance(id).key;
         if (samples_of_instance(group, key).back().arrival != ending.arrival) return true;
-        if (hides_value(groups_, group, key, newest)) return false;
+        const auto hides = [&](const auto& one) { return hides_value(groups_, group, index, one); };
+        if (std::ranges::any_of(samples, hides)) return false;
         for (const auto& each : group.histories)
             remove_instance(each->index, each->index.find_instance(key), evictor_.pending());
     } else if (!holders_of(segments_, group, samples).have_all_left) {
@@ -215,8 +205,11 @@ void Expiry::purge_lifespan(Group& group, WallTime now) {
     };
     if (std::ranges::none_of(group.writers, can_expire)) return;
     evictor_.evict_if(group, [&](const SampleIndex::Entry& entry) {
+        const SampleIndex& index =
+            history_of(group, group.writers[segments_[entry.log].writer]).index;
         if (!is_expired(segments_, group, entry, now) ||
-            ends_later_value(segments_, group, entry, now))
+            ends_later_value(segments_, group, entry, now) ||
+            hides_value(groups_, group, index, entry))
             return false;
         // Readers go by the wall clock, which may have stepped.
         const WallTime written = to_wall_time(entry.source_timestamp);

@@ -262,7 +262,7 @@ Result<GroupHandle> GroupLifecycle::add_group(const GroupMeta& meta, Out& out) {
 }
 
 void GroupLifecycle::answer_opened(std::uint64_t ticket, const Group& group, Out& out) const {
-    out.push_back(GroupOpened{ticket, describe(segments_, group), arrivals_.next() - 1});
+    out.push_back(GroupOpened{ticket, describe(*this, group), arrivals_.next() - 1});
     // Those who asked before were told when it began.
     if (quota_.has_backlog(group.handle)) out.push_back(GroupBacklog{group.handle, true});
 }

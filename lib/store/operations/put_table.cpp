@@ -379,7 +379,7 @@ void PutTable::finish(Put& put, const Result<PutOutcome::Kind>& kind, Out& out) 
         if (put.stage == Stage::committing) {
             result.has_changed = true;
             for (const GroupHandle handle : put.pinned)
-                result.groups.push_back(describe(segments_, *groups_[handle]));
+                result.groups.push_back(describe(*this, *groups_[handle]));
         }
         out.push_back(PutAnswered{put.request.ticket, std::move(result)});
     } else {

@@ -21,7 +21,7 @@ GroupStatus status_of(const StoreContext& store,
         one.instances += history->index.instance_count();
         if (one.full_at.empty()) one.full_at = limit_reached(group, *history);
     }
-    const std::vector<NewestSamples> newest = find_newest(segments, group, store.reporter_.now());
+    const std::vector<NewestSamples> newest = find_newest(store, group, store.reporter_.now());
     for (WriterIndex place = 0; place < group.writers.size(); ++place) {
         const SourceWriter& writer = group.writers[place];
         if (!writer.in_use) continue;
@@ -69,11 +69,12 @@ KnownWriter describe(const SegmentTable& segments, const SourceWriter& writer) {
     return {writer.guid, segments.last_durable(writer), writer.retired, writer.last_unregister};
 }
 
-OpenedGroup describe(const SegmentTable& segments, const Group& group) {
+OpenedGroup describe(const StoreContext& store, const Group& group) {
+    const SegmentTable& segments = store.segments_;
     const bool has_unread = group.unread.has_segments() || group.unread.missing() > 0;
     OpenedGroup opened{group.handle, group.meta, {}, has_unread};
     std::vector<NewestSamples> newest(group.writers.size());
-    if (group.is_loaded()) newest = find_newest(segments, group, WallTime{});
+    if (group.is_loaded()) newest = find_newest(store, group, WallTime{});
     for (WriterIndex place = 0; place < group.writers.size(); ++place) {
         const SourceWriter& writer = group.writers[place];
         if (!writer.in_use || segments.is_leaving(writer)) continue;
@@ -89,7 +90,7 @@ Inventory inventory_of(const StoreContext& store, const RecordFile& records) {
     Inventory inventory;
     inventory.groups.reserve(store.groups_.end_of_handles());
     for (const auto& group : store.groups_)
-        inventory.groups.push_back(describe(store.segments_, *group));
+        inventory.groups.push_back(describe(store, *group));
     for (const auto& [key, value] : records.table()) {
         if (key.first != RecordKind::store)
             inventory.records.push_back({key.first, key.second, value});

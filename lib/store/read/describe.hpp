@@ -7,7 +7,7 @@
 namespace durability::store {
 
 [[nodiscard]] KnownWriter describe(const SegmentTable& segments, const SourceWriter& writer);
-[[nodiscard]] OpenedGroup describe(const SegmentTable& segments, const Group& group);
+[[nodiscard]] OpenedGroup describe(const StoreContext& store, const Group& group);
 [[nodiscard]] Inventory inventory_of(const StoreContext& store, const RecordFile& records);
 [[nodiscard]] StoreStatus status_of(const StoreContext& store,
                                     const CompactionQueue& queue,

@@ -47,14 +47,14 @@ NewestSamples::Sample summarize_entry(const Group& group,
             writer.policies.end_of_lifespan(group.meta, entry.arrival, entry.source_timestamp)};
 }
 
-Availability availability_in_store(const SegmentTable& segments,
+Availability availability_in_store(const StoreContext& store,
                                    const Group& group,
                                    const SampleIndex& index,
                                    const SampleIndex::Entry& entry,
                                    WallTime now) {
-    if (is_over(segments, group, index, entry, now))
-        return is_expired(segments, group, entry, now) ? Availability::expired
-                                                       : Availability::clock_unverified;
+    if (is_over(store, group, index, entry, now))
+        return is_expired(store.segments_, group, entry, now) ? Availability::expired
+                                                              : Availability::clock_unverified;
     if (disposes(entry.flags)) return Availability::disposed;
     if (!holds_value(entry.flags)) return Availability::empty;
     const bool has_ended = entry.instance != SampleIndex::none &&
@@ -85,7 +85,7 @@ void list_values_and_disposes(const StoreContext& store, GroupStatus& status) {
     std::map<Guid, std::vector<NewestSamples::Sample>> samples;
     visit_retained(group, [&](const SampleIndex::Entry& entry, const SampleIndex& index) {
         const Availability found =
-            availability_in_store(store.segments_, group, index, entry, store.reporter_.now());
+            availability_in_store(store, group, index, entry, store.reporter_.now());
         const SourceWriter& writer = group.writers[store.segments_[entry.log].writer];
         if (found == Availability::served ||
             (found == Availability::disposed && disposes(entry.flags)))
@@ -134,9 +134,10 @@ void find_overlaps(const StoreContext& store, std::vector<GroupStatus>& groups) 
     }
 }
 
-std::vector<NewestSamples> find_newest(const SegmentTable& segments,
+std::vector<NewestSamples> find_newest(const StoreContext& store,
                                        const Group& group,
                                        WallTime now) {
+    const SegmentTable& segments = store.segments_;
     std::vector<NewestSamples> all(group.writers.size());
     std::vector<std::uint64_t> visited(group.writers.size());
     for (const auto& history : group.histories) {
@@ -149,7 +150,7 @@ std::vector<NewestSamples> find_newest(const SegmentTable& segments,
             NewestSamples& newest = all[place];
             if (newest.value) continue;
             const SourceWriter& writer = group.writers[place];
-            const Availability found = availability_in_store(segments, group, index, entry, now);
+            const Availability found = availability_in_store(store, group, index, entry, now);
             if (found == Availability::served) {
                 newest.value = summarize_entry(group, writer, index, entry);
                 left -= std::min(left, writer.retained - visited[place]);

@@ -10,7 +10,7 @@
 namespace durability::store {
 
 // By WriterIndex. Searches backwards, until each writer has a value or no more samples.
-[[nodiscard]] std::vector<NewestSamples> find_newest(const SegmentTable& segments,
+[[nodiscard]] std::vector<NewestSamples> find_newest(const StoreContext& store,
                                                      const Group& group,
                                                      WallTime now);
 

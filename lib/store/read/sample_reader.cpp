@@ -1,6 +1,7 @@
 #include "store/read/sample_reader.hpp"
 
 #include "base/large_buffer.hpp"
+#include "store/tables/hidden_values.hpp"
 
 namespace durability::store {
 
@@ -48,7 +49,7 @@ bool ends_lasting_value(const SegmentTable& segments,
 }
 
 // The length of the run that begins with the entry at `first`, whose description is `listed`.
-std::uint32_t run_from(const SegmentTable& segments,
+std::uint32_t run_from(const StoreContext& store,
                        const Group& group,
                        const SampleIndex& index,
                        SampleIndex::Position first,
@@ -62,7 +63,7 @@ std::uint32_t run_from(const SegmentTable& segments,
         if (entry.dead || entry.log != log || entry.arrival != listed.arrival + run ||
             entry.number.value != listed.id.number.value + run || entry.arrival > command.to ||
             (entry.flags & sample_flag::lifecycle_mask) != 0 ||
-            is_over(segments, group, index, entry, command.now) != listed.is_expired)
+            is_over(store, group, index, entry, command.now) != listed.is_expired)
             break;
     }
     return run;
@@ -143,17 +144,19 @@ std::vector<Wanted> find_wanted(const Group& group, const ReadSamples& command) 
 
 }  // namespace
 
-bool is_over(const SegmentTable& segments,
+bool is_over(const StoreContext& store,
              const Group& group,
              const SampleIndex& index,
              const SampleIndex::Entry& entry,
              WallTime now) {
+    const SegmentTable& segments = store.segments_;
     const SourceWriter& writer = group.writers[segments[entry.log].writer];
     if (entry.arrival < group.histories[writer.history]->overdue_before) return true;
     // A dispose keeps the values of other writers from returning.
     if (writer.is_overdue && !disposes(entry.flags)) return true;
     return is_expired(segments, group, entry, now) &&
-           !ends_lasting_value(segments, group, index, entry, now);
+           !ends_lasting_value(segments, group, index, entry, now) &&
+           !hides_value(store.groups_, group, index, entry);
 }
 
 SamplesListed SampleReader::list(const ListSamples& command) {
@@ -185,7 +188,7 @@ SamplesListed SampleReader::list(const ListSamples& command) {
             }
             add_listed(group, index, entry, command.now, holders, answer);
             ListedSample& listed = answer.samples.back();
-            listed.run = run_from(segments_, group, index, at, listed, command);
+            listed.run = run_from(*this, group, index, at, listed, command);
             at += listed.run - 1;
         }
     }
@@ -212,7 +215,7 @@ SamplesRead SampleReader::read(const ReadSamples& command, Out& out) {
 
     std::vector<Wanted> wanted = find_wanted(group, command);
     std::erase_if(wanted, [&](const Wanted& one) {
-        return command.now && is_over(segments_, group, *one.index, one.entry, *command.now);
+        return command.now && is_over(*this, group, *one.index, one.entry, *command.now);
     });
     if (const std::size_t answered = fitting(wanted, command); answered < answer.samples.size()) {
         answer.samples.resize(answered);
@@ -300,7 +303,7 @@ void SampleReader::add_listed(const Group& group,
     sample.source_timestamp = entry.source_timestamp;
     sample.payload_size = entry.payload_size;
     sample.lifecycle = static_cast<Lifecycle>(entry.flags & sample_flag::lifecycle_mask);
-    sample.is_expired = is_over(segments_, group, index, entry, now);
+    sample.is_expired = is_over(*this, group, index, entry, now);
     if (entry.instance == SampleIndex::none) return;
     const InstanceKey& key = index.instance(entry.instance).key;
     sample.instance = group.meta.key.keyed ? number_of(key) : unkeyed_instance;

@@ -14,7 +14,7 @@ namespace durability::store {
 struct Wanted;
 
 // Whether the sample is no longer replayed; see ListedSample::is_expired.
-[[nodiscard]] bool is_over(const SegmentTable& segments,
+[[nodiscard]] bool is_over(const StoreContext& store,
                            const Group& group,
                            const SampleIndex& index,
                            const SampleIndex::Entry& entry,
