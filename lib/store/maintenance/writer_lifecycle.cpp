@@ -147,6 +147,8 @@ void WriterLifecycle::restarted(const WriterRestarted& command, Out& out) {
     committer_.cancel_watermarks(group, command.transport_writer);
     const auto index = find_index(group, command.source_writer);
     if (!index) return;
+    SourceWriter& writer = group.writers[*index];
+    writer.restarted_after = std::max(writer.restarted_after, writer.last_seen.arrival);
     forget_numbers(group, *index, out);
     writer_.flush(out);
 }

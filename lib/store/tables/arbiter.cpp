@@ -102,7 +102,8 @@ bool Arbiter::is_overtaken(const Candidate& sample) const {
         return false;
     for (auto at = instance->oldest; at != SampleIndex::none; at = index.at(at).next) {
         const SampleIndex::Entry& stored = index.at(at);
-        if (logs_[stored.log]->writer == sample.writer && stored.number >= sample.entry->number)
+        if (logs_[stored.log]->writer == sample.writer && stored.number >= sample.entry->number &&
+            stored.arrival > writer.restarted_after)
             return true;
     }
     return false;
@@ -114,6 +115,9 @@ bool Arbiter::outdates(const SampleIndex::Entry& stored, const Candidate& sample
     if (!holds_value(stored.flags) && !disposes(stored.flags)) return false;
     const SourceWriter& writer = group_.writers[sample.writer];
     const SourceWriter& other = group_.writers[logs_[stored.log]->writer];
+    // A reader of the writer gets its samples in their own order; see is_overtaken().
+    if (&other == &writer && stored.number > sample.entry->number && !keeps_last(sample))
+        return false;
     // A put gives its samples new GUIDs, so only the timestamp shows what it has or has replaced.
     if (sample.from_daemon && other.guid.prefix != writer.guid.prefix &&
         ((is_put_writer(other.guid) && stored.source_timestamp >= written) ||
