@@ -176,6 +176,11 @@ TEST_CASE("a late reader waits some seconds for a description, no longer") {
     world.types.tick(world.now);
     CHECK(group.types.asked == prefix_of(2));
     CHECK(group.types.is_awaited());
+    CHECK(world.now.mono + std::chrono::milliseconds{4'800} == group.types.wait_until);
+    world.now.mono = world.types.next_deadline();
+    world.types.tick(world.now);
+    CHECK(group.types.asked == prefix_of(1));
+    CHECK(group.types.is_awaited());
     CHECK(world.types.next_deadline() == group.types.wait_until);
     world.now.mono = group.types.wait_until;
     world.types.tick(world.now);

@@ -18,10 +18,15 @@ namespace {
 constexpr Duration patience_with_name = std::chrono::seconds{1};
 constexpr Duration patience_with_keys = std::chrono::seconds{5};
 
-// When another process is asked. Values that are served without their disposes revive instances,
-// so on a keyed topic that process can still answer before the readers' timeout.
-MonoTime second_request(const ServedGroup& group) {
-    return group.types.wait_until - (group.meta.key.keyed ? patience_with_name : Duration{});
+// When another process is asked next. Values that are served without their disposes revive
+// instances, so a keyed topic asks after one retry, and again in time for the readers' timeout.
+MonoTime next_request(const ServedGroup& group, MonoTime now) {
+    const MonoTime timeout = group.types.wait_until;
+    for (const Duration lead :
+         {patience_with_keys - Timing::endpoint_discovery, patience_with_name}) {
+        if (group.meta.key.keyed && now < timeout - lead) return timeout - lead;
+    }
+    return timeout;
 }
 
 // Values cannot be ordered without their keys, so a keyed topic waits only for one retry before
@@ -99,7 +104,7 @@ void GroupTypes::begin(ServedGroup& group,
     types.overdue = types.in_vain.contains(peer);
     types.wait_until =
         after(now.mono, group.meta.key.keyed ? patience_with_keys : patience_with_name);
-    patience_.set(group.handle, types.overdue ? MonoTime::max() : second_request(group));
+    patience_.set(group.handle, types.overdue ? MonoTime::max() : next_request(group, now.mono));
     ask(group, peer, now);
 }
 
@@ -151,7 +156,7 @@ void GroupTypes::on_received(const discovery::TypesReceived& received, Now now) 
     for (ServedGroup* group : waiting_for(types)) {
         // After a while anybody's answer will do, also a late one.
         if (group->types.asked == received.peer || is_open_to_all(*group, now.mono) ||
-            now.mono >= second_request(*group))
+            now.mono >= group->types.wait_until)
             take(*group, received, now);
     }
 }
@@ -347,7 +352,7 @@ void GroupTypes::tick(Now now) {
     for (const GroupHandle handle : patience_.take(now.mono)) {
         ServedGroup* const group = context_.groups.find(handle);
         if (now.mono < group->types.wait_until) {
-            patience_.set(handle, group->types.wait_until);
+            patience_.set(handle, next_request(*group, now.mono));
         } else {
             group->types.overdue = true;
             settle(*group);
