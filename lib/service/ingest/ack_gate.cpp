@@ -9,46 +9,48 @@ namespace durability::service {
 
 void AckGate::add_writer(const Guid& writer, MonoTime appeared) {
     writers_[writer].new_until = after(appeared, Timing::first_acknowledgement);
-    delayed_.erase(writer);
+    drop_delayed(writer);
 }
 
 void AckGate::remove_writer(const Guid& writer) {
     writers_.erase(writer);
-    delayed_.erase(writer);
+    drop_delayed(writer);
 }
 
 void AckGate::end_first_delay(const Guid& writer) {
     if (writers_.contains(writer)) writers_.at(writer).new_until = MonoTime::min();
+    if (delayed_.contains(writer)) due_.set(writer, MonoTime::min());
 }
 
-MonoTime AckGate::opens_at(const Guid& writer) const {
-    const auto known = writers_.find(writer);
-    if (known == writers_.end()) return MonoTime::min();
-    if (must_wait_(writer)) return MonoTime::max();
-    return known->second.new_until;
+void AckGate::drop_delayed(const Guid& writer) {
+    delayed_.erase(writer);
+    due_.set(writer, MonoTime::max());
+    blocked_.erase(writer);
 }
 
 bool AckGate::may_acknowledge(const Guid& writer, SequenceNumber through, MonoTime now) {
-    if (now >= opens_at(writer)) return true;
-    delayed_[writer] = through;
+    const auto known = writers_.find(writer);
+    if (known == writers_.end() || (now >= known->second.new_until && !must_wait_(writer)))
+        return true;
+    if (delayed_.insert_or_assign(writer, through).second)
+        due_.set(writer, known->second.new_until);
     return false;
 }
 
 std::vector<std::pair<Guid, SequenceNumber>> AckGate::release(MonoTime now) {
+    for (const Guid& writer : due_.take(now))
+        blocked_.insert(writer);
     std::vector<std::pair<Guid, SequenceNumber>> released;
-    std::erase_if(delayed_, [&](const auto& entry) {
-        if (now < opens_at(entry.first)) return false;
-        released.emplace_back(entry);
+    std::erase_if(blocked_, [&](const Guid& writer) {
+        if (must_wait_(writer)) return false;
+        released.emplace_back(writer, delayed_.extract(writer).mapped());
         return true;
     });
     return released;
 }
 
 MonoTime AckGate::next_deadline() const {
-    MonoTime due = MonoTime::max();
-    for (const auto& [writer, through] : delayed_)
-        due = std::min(due, opens_at(writer));
-    return due;
+    return std::ranges::all_of(blocked_, std::cref(must_wait_)) ? due_.first() : MonoTime::min();
 }
 
 bool AckGate::set_exhausted_limit(const Guid& writer, std::string_view limit) {

@@ -2,6 +2,7 @@
 // writer's samples are not received, so a reliable writer keeps them. Pure.
 #pragma once
 
+#include "base/deadlines.hpp"
 #include "base/time.hpp"
 #include "model/group.hpp"
 #include "model/guid.hpp"
@@ -53,11 +54,13 @@ class AckGate {
         MonoTime new_until{MonoTime::min()};
         std::string exhausted_limit;
     };
-    [[nodiscard]] MonoTime opens_at(const Guid& writer) const;
+    void drop_delayed(const Guid& writer);
 
     std::function<bool(const Guid&)> must_wait_;
     std::map<Guid, Writer> writers_;
     std::map<Guid, SequenceNumber> delayed_;
+    Deadlines<Guid> due_;     // of `delayed_`, the end of each first delay
+    std::set<Guid> blocked_;  // of `delayed_`, the writers that only `must_wait_` delays
     std::set<GroupHandle> full_backlogs_;
     bool is_queue_full_{false};
 };
