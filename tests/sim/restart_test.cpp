@@ -287,11 +287,14 @@ TEST_CASE("the samples that a writer wrote before its match are counted once acr
     World world;
     world.start_daemon();
     world.run(1s);
-    ModelWriter& writer = world.create_writer(world.start_application(vendor::eclipse),
-                                              {.durability = DurabilityKind::persistent});
-    world.write(writer, 3);
+    const int writers = GENERATE(1, 3);
+    for (int started = 0; started < writers; ++started) {
+        world.write(world.create_writer(world.start_application(vendor::eclipse),
+                                        {.durability = DurabilityKind::persistent}),
+                    3 / writers);
+    }
     for (int run = 0; run < 3; ++run) {
-        CAPTURE(ending, run);
+        CAPTURE(ending, writers, run);
         world.run(5s);
         CHECK_THAT(world.daemon().status().topics.at(0).reason, Catch::Contains("wrote 3 samples"));
         world.end_daemon(ending);

@@ -19,6 +19,7 @@ class FirstSamples {
         }
         last_arrived_ = now;
         last_written_ = written;
+        last_number_ = number;
     }
 
     // Before note(), for a late sample from another host. If nothing has arrived since the sample
@@ -31,6 +32,7 @@ class FirstSamples {
 
     [[nodiscard]] bool empty() const { return began_ == MonoTime::max(); }
     [[nodiscard]] SequenceNumber first_number() const { return first_number_; }
+    [[nodiscard]] SequenceNumber last_number() const { return last_number_; }
     [[nodiscard]] MonoTime last_arrived() const { return last_arrived_; }
     [[nodiscard]] WallTime last_written() const { return last_written_; }
     // Whether the last sample can be part of a backlog.
@@ -63,6 +65,7 @@ class FirstSamples {
     MonoTime last_arrived_{};
     WallTime last_written_{WallTime::min()};
     SequenceNumber first_number_;
+    SequenceNumber last_number_;
     bool has_backlog_{false};
 };
 

@@ -18,11 +18,16 @@ struct PublisherLife {
     // With a persistence GUID: the endpoint that was live before the start, until it is found
     // again.
     Guid absent_endpoint{};
-    bool was_live_before_start{false};  // when the last run of the daemon in this boot ended
-    bool is_discovered{false};          // in this run
+    // When the endpoint was created that has last restarted the sequence numbers in this run.
+    Timestamp restarted_at{invalid_timestamp};
+    // When the daemon last stopped serving its topic. A reboot has ended the local writers.
+    bool was_live_before_start{false};
+    bool is_discovered{false};  // in this run
     std::string topic{};
     std::optional<WriteOrder> last_write{};  // in this run; only on tf_static or under crash cover
-    std::uint64_t imported_through{0};       // the last arrival that Publisher::is_imported covers
+    // The source timestamp of the last sample that has arrived as a copy or in a backlog.
+    Timestamp delayed_write{invalid_timestamp};
+    std::uint64_t imported_through{0};  // the last arrival that Publisher::is_imported covers
     // The order in which the daemon learned of ends and of answers to probes. 0: not in this run.
     std::uint64_t end_order{0};
     std::uint64_t answer_order{0};  // only on a kept map

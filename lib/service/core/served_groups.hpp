@@ -45,6 +45,7 @@ struct SourceWriter {
     EntityId ingest_reader;  // unknown until the store has said where the writer goes on
     bool conflict_reported{false};
     bool is_resumed{false};                   // the store knew samples of it at the match
+    bool was_refused{false};                  // so the daemon has matched the writer anew
     bool has_restarted{false};                // its numbers; until the store has answered
     bool has_written{false};                  // in this run
     std::uint64_t samples{0};                 // handed to the store in this run
@@ -56,6 +57,8 @@ struct SourceWriter {
     SequenceNumber last_unregister{};  // the greatest number of such an operation
     SequenceNumber stored_through{};   // an earlier run or copies have given the store these
     SequenceNumber last_skipped{};     // the end of the last gap above that
+    // With a persistence GUID: the highest number of a copy that is older than this endpoint.
+    SequenceNumber copied_from_earlier_run{};
     SequenceNumber first_delayed{max_sequence_number};  // see DelayedSamples
     RelayedSamples relayed;                             // in this run
     WriterSets sets;
@@ -65,6 +68,12 @@ struct SourceWriter {
     // `samples` when it last lost its liveliness, and with that its instances. Set by OwnerWatch.
     std::optional<std::uint64_t> samples_at_lapse;
     std::uint64_t largest_sample{0};  // by sample_limit(), as its reader was last told
+
+    // Whether a sample of the source with that timestamp is from an earlier run of the program.
+    [[nodiscard]] bool is_created_after(Timestamp written) const {
+        return source != data.guid && data.created.valid() && written.valid() &&
+               written < data.created;
+    }
 };
 
 // What is known of a group's type, and what that is good for.

@@ -13,6 +13,18 @@ namespace {
 
 constexpr std::size_t most_synchronized_sources = 1'024;
 
+// For a returning source, whose end the daemon may have missed.
+void note_downtime(PublisherLife& life, const GroupKey& key) {
+    const Publisher& publisher = life.publisher;
+    // A time in which the rules have left out the topic counts as a downtime too.
+    if (publisher.is_live()) life.ended = MonoTime::min();
+    // An exit that the store lacks has waited behind samples, and these may be lost with it.
+    const bool has_unstored_exit = publisher.end == Publisher::End::exit &&
+                                   key.ownership == OwnershipKind::exclusive &&
+                                   !publisher.is_of_earlier_boot;
+    if (publisher.is_live() || has_unstored_exit) life.was_live_before_start = true;
+}
+
 }  // namespace
 
 // --- rows
@@ -38,9 +50,9 @@ std::optional<PublisherLife> SourceTable::take_row(const Guid& source) {
     auto life = lives_.extract(source);
     if (life.empty()) return std::nullopt;
     changes_.topics.insert(life.mapped().topic);
-    if (const Publisher& gone = life.mapped().publisher;
-        gone.seen_clock == WriterClock::synchronized && gone.end != Publisher::End::exit &&
-        !gone.location.is_local) {
+    const Publisher& gone = life.mapped().publisher;
+    const bool may_return = gone.end != Publisher::End::exit || gone.endpoint != Guid{};
+    if (gone.seen_clock == WriterClock::synchronized && may_return && !gone.location.is_local) {
         if (synchronized_.size() == most_synchronized_sources) synchronized_.pop_front();
         synchronized_.push_back(source);
     }
@@ -89,7 +101,8 @@ void SourceTable::restore(const Guid& source, Publisher stored, bool is_of_earli
         publisher.held_since = MonoTime::max();
         if (publisher.is_live()) publisher.end = Publisher::End::unknown;
     });
-    lives_.at(source).was_live_before_start = of(source).is_live();
+    lives_.at(source).was_live_before_start =
+        stored.is_live() && (!is_of_earlier_boot || !stored.location.is_local);
     if (of(source).is_live()) lives_.at(source).absent_endpoint = stored.endpoint;
     for (const auto& [frame, order] : stored.frames)
         last_received_ = std::max(last_received_, order.received);
@@ -116,11 +129,7 @@ void SourceTable::on_group_opened(ServedGroup& group, const store::OpenedGroup& 
         });
         PublisherLife& life = lives_.at(source);
         life.topic = group.meta.key.topic;
-        // An exit that the store lacks has waited behind samples, and these may be lost with it.
-        if (group.returning.contains(source) && life.publisher.end == Publisher::End::exit &&
-            group.meta.key.ownership == OwnershipKind::exclusive &&
-            !life.publisher.is_of_earlier_boot)
-            life.was_live_before_start = true;
+        if (group.returning.contains(source)) note_downtime(life, group.meta.key);
     }
     changes_.topics.insert(group.meta.key.topic);
 }
@@ -137,7 +146,8 @@ SourceWriter& SourceTable::add_writer(ServedGroup& group,
     added.location = location;
     if (life_of(added.source).absent_endpoint == writer.guid) on_stayed(added.source);
     // Another endpoint is a new run of the program, which has not matched the readers before.
-    const bool is_same_run = life_of(added.source).absent_endpoint == Guid{};
+    const bool is_same_run = life_of(added.source).absent_endpoint == Guid{} &&
+                             (added.source == writer.guid || of(added.source).is_live());
     // A writer on another host that answers late may have been out of the readers' reach too.
     const bool has_stayed = stop_awaiting(group, added.source) && is_same_run &&
                             (location.is_local || now <= after(group.opened, Timing::unreachable));
@@ -392,6 +402,15 @@ void SourceTable::on_restarted(const Guid& source, Arrival last) {
             publisher.restarted_after = last;
             publisher.copied_through = {};
         });
+}
+
+void SourceTable::on_restarting(const SourceWriter& writer) {
+    if (contains(writer.source)) lives_.at(writer.source).restarted_at = writer.data.created;
+}
+
+void SourceTable::on_delayed(const SampleMeta& sample) {
+    if (const auto life = lives_.find(sample.id.writer); life != lives_.end())
+        life->second.delayed_write = sample.source_timestamp;
 }
 
 void SourceTable::on_copied(const SampleId& last) {

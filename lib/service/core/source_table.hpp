@@ -149,7 +149,9 @@ class SourceTable {
     void on_autodisposed(const Guid& source, SequenceNumber last);
     // The source has begun its sequence numbers anew; `last` is the last arrival before that.
     void on_restarted(const Guid& source, Arrival last);
-    void on_copied(const SampleId& last);  // see Publisher::copied_through
+    void on_restarting(const SourceWriter& writer);  // see PublisherLife::restarted_at
+    void on_delayed(const SampleMeta& sample);       // see PublisherLife::delayed_write
+    void on_copied(const SampleId& last);            // see Publisher::copied_through
     // Extends Publisher::overtaken if the two overlap, and otherwise replaces it.
     void on_overtaken(const Guid& source, Overtaken samples);
     // Ranks a sample that has just been received, and sets PublisherLife::last_write.
@@ -230,7 +232,8 @@ class SourceTable {
     std::set<Guid> purging_;                  // see purge()
     std::map<Guid, PublisherLife> replaced_;  // see purge_replaced()
     // Forgotten sources on other hosts whose clocks were synchronized, oldest first. After an
-    // outage one may return with delayed samples, which only its clock can order.
+    // outage, or with its database, one may return with delayed samples, which only its clock can
+    // order.
     std::deque<Guid> synchronized_;
     Changes changes_;
     MonoTime deaf_until_{MonoTime::min()};

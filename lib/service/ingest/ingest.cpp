@@ -75,9 +75,10 @@ void Ingest::on_writer_found(const discovery::EndpointData& writer, Now now) {
         readers_.attach_echoes(writer);
         return;
     }
-    admission_.forget(writer.guid);
+    const bool was_refused = admission_.forget(writer.guid).has_value();
     readers_.marks().review(writer, group, now.mono);
     SourceWriter& source = writers_.add(*group, writer, now);
+    source.was_refused = was_refused;
     if (group->state != ServedGroup::State::open) return;
     opener_.report_conflict(*group, source, now);
     writers_.attach(*group, source, now);
@@ -323,6 +324,7 @@ ServedGroup* Ingest::on_group_opened(const store::GroupOpened& opened, Now now) 
     if (!opened.result) writers_.drop_held_of_failed_groups();
     if (group == nullptr) return nullptr;
     publishers_.on_group_opened(*group, *opened.result);
+    losses_.restore_missed(*group, *opened.result, now);
     writers_.owners().add_group(*group, now);
     if (!group->authors.empty()) group->last_written = now.wall;
     for (auto& [guid, writer] : group->writers) {

@@ -88,6 +88,18 @@ Loss read_loss_summary(ByteReader& in) {
     return loss;
 }
 
+// The records of releases up to 0.9.0 end before this list.
+std::vector<SampleId> read_counted(ByteReader& in, const std::vector<Loss>& losses) {
+    std::vector<SampleId> samples;
+    for (const Loss& loss : losses) {
+        if (in.remaining() == 0 && loss.cause == Loss::Cause::before_match)
+            samples.push_back({loss.writer, loss.last});
+    }
+    for (std::uint32_t left = in.remaining() > 0 ? in.u32() : 0; left > 0 && in.ok(); --left)
+        samples.push_back({{{in.octets<12>()}, {in.u32()}}, {in.i64()}});
+    return samples;
+}
+
 }  // namespace
 
 ServeReason explain(const Loss& loss) {
@@ -123,6 +135,12 @@ Buffer encode_losses(const LossRecord& record, bool with_keys) {
             out.varint(instance.values);
         }
     }
+    out.u32(static_cast<std::uint32_t>(record.counted.size()));
+    for (const SampleId& last : record.counted) {
+        out.bytes(last.writer.prefix.octets);
+        out.u32(last.writer.entity.value);
+        out.i64(last.number.value);
+    }
     return value;
 }
 
@@ -145,6 +163,7 @@ std::optional<LossRecord> decode_losses(ByteView value) {
         }
     }
     if (record.losses.empty()) record.losses.push_back(std::move(latest));
+    record.counted = read_counted(in, record.losses);
     for (Loss& loss : record.losses) {
         if (!in.ok() || loss.cause > Loss::Cause::incomplete_set) return std::nullopt;
         loss.topic = record.key.topic;

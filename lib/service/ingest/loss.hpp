@@ -56,6 +56,9 @@ struct LossRecord {
     GroupKey key;
     StorageKind storage{StorageKind::disk};
     std::vector<Loss> losses;  // not empty; the latest is last
+    // The store keeps no numbers of a writer without samples, so each run of the daemon finds that
+    // writer's Cause::before_match again. It is counted up to these samples; the latest is last.
+    std::vector<SampleId> counted{};
 };
 // Without `with_keys`, the record says of a keyed group that the instances are not known.
 [[nodiscard]] Buffer encode_losses(const LossRecord& record, bool with_keys);

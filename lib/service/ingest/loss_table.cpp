@@ -33,6 +33,14 @@ std::uint64_t replacing_values(const Contract& contract) {
     return std::min(contract.depth, contract.max_samples_per_instance);
 }
 
+void note_counted(const Loss& loss, std::vector<SampleId>& samples) {
+    constexpr std::size_t most_writers = 256;
+    if (loss.cause != Loss::Cause::before_match) return;
+    std::erase_if(samples, [&](const SampleId& one) { return one.writer == loss.writer; });
+    if (samples.size() >= most_writers) samples.erase(samples.begin());
+    samples.push_back({loss.writer, loss.last});
+}
+
 // Afterwards `loss` ends only when both would have.
 void merge_losses(Loss& loss, Loss earlier) {
     loss.samples += earlier.samples;
@@ -63,6 +71,27 @@ void LossTable::on_reboot(const std::vector<store::OpenedGroup>& stored) {
         const auto is_it = [&](const auto& group) { return group.meta.key == record.key; };
         if (record.storage == StorageKind::memory && std::ranges::none_of(stored, is_it))
             clear(record.key);
+    }
+}
+
+void LossTable::restore_missed(ServedGroup& group,
+                               const store::OpenedGroup& stored,
+                               Now now) const {
+    const auto found = groups_.find(group.meta.key);
+    if (found == groups_.end()) return;
+    for (const Loss& loss : found->second.record.losses) {
+        const auto writer =
+            std::ranges::find(stored.writers, loss.writer, &store::KnownWriter::source_writer);
+        const Publisher& publisher = sources_.of(loss.writer);
+        const bool is_replaced = loss.cause != Loss::Cause::before_match &&
+                                 (writer == stored.writers.end() || loss.last < writer->last_safe);
+        const Duration age = now.wall - loss.written_before;
+        // The clock of an earlier boot does not tell which values are older than the loss.
+        const bool is_of_earlier_boot =
+            publisher.is_of_earlier_boot || age < Duration{} || age > now.mono.time_since_epoch();
+        if (!loss.is_gap() || is_replaced || is_of_earlier_boot) continue;
+        group.missed.add(
+            {{loss.writer, loss.last}, {now.mono - age, now.wall - age}, publisher.location});
     }
 }
 
@@ -107,10 +136,9 @@ void LossTable::add(
 SequenceNumber LossTable::last_before_match(const GroupKey& key, const Guid& source) const {
     const auto found = groups_.find(key);
     if (found == groups_.end()) return {};
-    const auto loss = std::ranges::find_if(found->second.record.losses, [&](const Loss& one) {
-        return one.cause == Loss::Cause::before_match && one.writer == source;
-    });
-    return loss == found->second.record.losses.end() ? SequenceNumber{} : loss->last;
+    const std::vector<SampleId>& samples = found->second.record.counted;
+    const auto last = std::ranges::find(samples, source, &SampleId::writer);
+    return last == samples.end() ? SequenceNumber{} : last->number;
 }
 
 void LossTable::add(const ServedGroup& group, const store::SamplesDropped& dropped, Now now) {
@@ -145,6 +173,7 @@ void LossTable::insert(const ServedGroup& group, Loss loss, Now now) {
     Entry& entry = groups_[key];
     entry.record.key = key;
     entry.record.storage = group.meta.storage;
+    note_counted(loss, entry.record.counted);
     std::vector<Loss>& losses = entry.record.losses;
     // Only a loss of a single writer can be filled.
     const bool is_fetched = loss.is_gap() && context_.peer_sync->has_peers();

@@ -24,6 +24,8 @@ class LossTable {
     void restore(const store::Record& record);
     // A reboot has emptied the groups in memory, and would have taken their lost samples too.
     void on_reboot(const std::vector<store::OpenedGroup>& stored);
+    // Fills ServedGroup::missed from the losses that their writers have not replaced.
+    void restore_missed(ServedGroup& group, const store::OpenedGroup& stored, Now now) const;
     // At a stop: saves the details that change too often to be saved each time.
     void save_details();
 
@@ -93,8 +95,7 @@ class LossTable {
         std::map<Guid, LostSamples> lost_samples{};  // by source
     };
     void insert(const ServedGroup& group, Loss loss, Now now);
-    // The store keeps no numbers of a writer without samples, so each run of the daemon finds that
-    // writer's loss again. It is counted up to this number.
+    // See LossRecord::counted.
     [[nodiscard]] SequenceNumber last_before_match(const GroupKey& key, const Guid& source) const;
     [[nodiscard]] bool follow_writer(const ServedGroup& group, const SampleId& id);
     // True: the sample has replaced the last of what is missing.

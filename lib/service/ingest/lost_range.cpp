@@ -24,7 +24,7 @@ std::optional<Loss> loss_of(const GroupMeta& group,
     const bool was_matched = (writer.is_resumed && !skipped.may_be_new_match) ||
                              skipped.first_sent.value_or(next(last)) <= first;
     if (is_start && discovery::forgets_acknowledged(data.vendor, data.qos.durability) &&
-        !(may_be_replaced && was_matched)) {
+        (!may_be_replaced || !was_matched || writer.was_refused)) {
         loss.cause = Loss::Cause::before_match;
         return loss;
     }

@@ -37,14 +37,34 @@ void count_oversized(ServedGroup& group, const Guid& source, SequenceRange numbe
     count.last = numbers.last;
 }
 
-// Whether the sample may be from before the creation of the live writer that has its source GUID.
-bool precedes_live_writer(const ServedGroup& group, const SampleMeta& sample) {
-    return std::ranges::any_of(group.writers, [&](const auto& entry) {
-        const Timestamp created = entry.second.data.created;
-        return entry.second.source == sample.id.writer &&
-               !(created.valid() && sample.source_timestamp.valid() &&
-                 created <= sample.source_timestamp);
-    });
+// Whether the sample may be from before its source restarted the sequence numbers.
+bool may_precede_restart(const ServedGroup& group,
+                         const PublisherLife& life,
+                         const SampleMeta& sample) {
+    if (life.restarted_at.valid() && sample.source_timestamp.valid())
+        return sample.source_timestamp < life.restarted_at;
+    return life.publisher.restarted_after != 0 &&
+           std::ranges::any_of(group.writers, [&](const auto& entry) {
+               const Timestamp created = entry.second.data.created;
+               return entry.second.source == sample.id.writer &&
+                      !(created.valid() && sample.source_timestamp.valid() &&
+                        created <= sample.source_timestamp);
+           });
+}
+
+// For a copy from an earlier run of a live writer, whose first samples will show whether it has
+// restarted its numbers. False: they have shown that already.
+bool admit_earlier_run(ServedGroup& group, const SampleMeta& copy) {
+    for (auto& [guid, writer] : group.writers) {
+        if (writer.source != copy.id.writer || !writer.is_created_after(copy.source_timestamp))
+            continue;
+        const FirstSamples& own = writer.first_samples;
+        if (!own.empty() && own.last_number() <= copy.id.number &&
+            own.last_written() >= to_wall_time(writer.data.created))
+            return false;
+        writer.copied_from_earlier_run = std::max(writer.copied_from_earlier_run, copy.id.number);
+    }
+    return true;
 }
 
 // When a sample that arrives now was written at the earliest. Another host's clock may be wrong.
@@ -199,10 +219,10 @@ void Recorder::take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now n
         judge_sample(sample, sample.writer, group.meta.key, participant_.prefix());
     const Guid& source = verdict.meta.id.writer;
     // The sender may not know of the restart yet, and its old sample would take a new one's number.
-    const bool has_restarted = publishers_.sources().of(source).restarted_after != 0 &&
-                               precedes_live_writer(group, verdict.meta);
+    const bool has_restarted =
+        may_precede_restart(group, publishers_.sources().life_of(source), verdict.meta);
     if (verdict.kind != SampleVerdict::Kind::store || source == sample.writer || has_restarted ||
-        !copies_.admits(group.meta.key.topic, source))
+        !copies_.admits(group.meta.key.topic, source) || !admit_earlier_run(group, verdict.meta))
         return batch_.mark(group.handle, sample.writer, sample.number);
     auto known = std::ranges::find_if(copied_, [&](const CopiedSource& one) {
         return one.group == group.handle && one.source == source;

@@ -168,12 +168,14 @@ SampleOrder::Rank SampleOrder::rank(ServedGroup& group,
     Rank order{clock_error(group, source, sample, now.mono)};
     const bool is_verified = order.clock_error != infinite_duration;
     const bool is_backlog = is_own && source.first_samples.is_catching_up();
-    if (is_backlog)
+    if (is_backlog) {
+        sources_.on_delayed(sample.meta);
         note_overtaken(group,
                        source,
                        sample.meta.source_timestamp,
                        is_verified ? std::optional(sample.received) : std::nullopt);
-    if (is_backlog) order.rivals = rivals_of(group, source, is_verified);
+        order.rivals = rivals_of(group, source, is_verified);
+    }
     if (is_backlog && !is_verified && rank_as_copy(group, source, sample.number))
         order.clock_error = {};
     // A writer with the client header goes on when another daemon has stored its sample, so the

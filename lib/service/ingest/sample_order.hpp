@@ -28,7 +28,10 @@ class SampleOrder {
                             const SetMember& sample,
                             Now now);
     // Another daemon has sent the sample.
-    void on_copy(const SampleMeta& copy, Now now) { recent_copies_.note(copy, now); }
+    void on_copy(const SampleMeta& copy, Now now) {
+        recent_copies_.note(copy, now);
+        sources_.on_delayed(copy);
+    }
     // True: the writer's samples up to that number rank by their timestamps.
     bool rank_as_copy(const ServedGroup& group, const SourceWriter& writer, SequenceNumber number);
 

@@ -209,9 +209,9 @@ void WriterTable::attach(ServedGroup& group, SourceWriter& writer, Now now) {
     parts_.gate.add_writer(guid, writer.appeared);
     review_first_delay(writer);
     const store::WriterQos qos = qos_of(group, writer, group.meta.contract);
-    // A move copies only what the store has.
+    // A move copies only what the store has, and a new run is compared only with that.
     const auto has_its_samples = [&](const ServedGroup* other) {
-        return other != &group && other->authors.contains(writer.source);
+        return (other != &group || writer.source != guid) && other->authors.contains(writer.source);
     };
     if (std::ranges::any_of(context_.groups.of_topic(group.meta.key.topic), has_its_samples))
         record_delayed(group.meta.key.topic);
@@ -382,6 +382,10 @@ void WriterTable::record(ServedGroup& group,
                          SourceWriter& source,
                          rtps::ReceivedSample& sample,
                          Now now) {
+    // The copies have arrived after the match, and so too late for an IncarnationCheck.
+    if (!sample.irrelevant && sample.number <= source.copied_from_earlier_run &&
+        !source.is_created_after(sample.source_timestamp))
+        renumber(group, source);
     if (!sample.irrelevant && !std::exchange(source.has_written, true))
         parts_.publishers.on_first_write(group, source, describe(source), now.mono);
     sets_.take(group, source, sample, now);
@@ -483,11 +487,15 @@ bool WriterTable::is_unknown(ServedGroup& group,
         return false;
     }
     // Nothing was skipped, so the match stays. The writer may not hold the sample for another one.
+    renumber(group, source);
+    return true;
+}
+
+void WriterTable::renumber(ServedGroup& group, SourceWriter& source) {
     forget_numbers(group, source);
     const std::uint64_t ticket = context_.next_ticket();
-    resuming_.emplace(ticket, sample.writer);
+    resuming_.emplace(ticket, source.data.guid);
     context_.commands.emplace_back(store::ResumeWriter{ticket, group.handle, source.source});
-    return true;
 }
 
 void WriterTable::on_answered(const Guid& writer, MonoTime now) {
@@ -706,9 +714,11 @@ void WriterTable::forget_numbers(ServedGroup& group, SourceWriter& source) {
     parts_.recorder.submit();
     checks_.erase(writer);
     source.last_unregister = source.stored_through = source.last_skipped = {};
+    source.copied_from_earlier_run = {};
     group.missed.forget(source.source);
     parts_.losses.on_abandoned(group, source.source);
     source.has_restarted = true;
+    sources_.on_restarting(source);
     context_.commands.emplace_back(store::WriterRestarted{group.handle, source.source, writer});
 }
 

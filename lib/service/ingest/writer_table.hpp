@@ -146,6 +146,8 @@ class WriterTable {
                                   rtps::ReceivedSample& sample,
                                   std::set<Guid>& restarted);
     void forget_numbers(ServedGroup& group, SourceWriter& source);
+    // The writer has restarted its sequence numbers, and stays matched.
+    void renumber(ServedGroup& group, SourceWriter& source);
     void restart(ServedGroup& group, SourceWriter& source, Now now);
     void report_late_data(Now now);
     void report_unreceived(const ServedGroup& group,

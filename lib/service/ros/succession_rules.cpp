@@ -36,6 +36,14 @@ bool are_across_bridge(const Publisher& earlier, const Publisher& later) {
            !may_have_moved(earlier, later);
 }
 
+// Whether `later` has begun to write after `earlier`. A backlog can arrive after a newer copy.
+bool has_written_later(const PublisherLife& earlier, const PublisherLife& later) {
+    const bool is_older = earlier.publisher.origin == Publisher::Origin::copied &&
+                          earlier.delayed_write.valid() && later.delayed_write.valid() &&
+                          later.delayed_write < earlier.delayed_write;
+    return later.first_write > earlier.first_write && !is_older;
+}
+
 bool has_same_name(const Publisher& earlier, const Publisher& later) {
     if (!earlier.node.empty()) return without_process(earlier.node) == without_process(later.node);
     return earlier.origin == Publisher::Origin::discovered && !earlier.program.empty() &&
@@ -46,7 +54,7 @@ bool has_same_name(const Publisher& earlier, const Publisher& later) {
 
 bool is_successor(const PublisherLife& earlier, const PublisherLife& later, bool has_one_value) {
     const Publisher& old = earlier.publisher;
-    if (&earlier == &later || !later.first_write || later.first_write <= earlier.first_write ||
+    if (!has_written_later(earlier, later) ||
         later.publisher.origin != Publisher::Origin::discovered ||
         !serves_same_readers(old, later.publisher))
         return false;
@@ -80,9 +88,8 @@ bool is_part_replaced(const PublisherLife& earlier, std::span<const PublisherLif
 }
 
 bool follows(const PublisherLife& earlier, const PublisherLife& later) {
-    return &earlier != &later && !earlier.publisher.is_live() && later.first_write &&
-           later.first_write > earlier.first_write && later.appeared >= earlier.ended &&
-           later.publisher.origin != Publisher::Origin::put;
+    return !earlier.publisher.is_live() && has_written_later(earlier, later) &&
+           later.appeared >= earlier.ended && later.publisher.origin != Publisher::Origin::put;
 }
 
 bool outdates(const PublisherLife& earlier, const PublisherLife& later, bool has_one_value) {
