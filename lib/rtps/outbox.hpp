@@ -80,6 +80,9 @@ class Outbox {
                    const wire::DataFragFields& data_frag,
                    Timestamp timestamp);
 
+    // Ends the open datagram, so that the next few submessages share one.
+    void close();
+
     // The entity ids by which a participant knows a local reader; none: by its own. Each ACKNACK
     // and NACK_FRAG of the reader is sent once under each of them.
     using ReaderIds = std::function<std::span<const EntityId>(EntityId, const GuidPrefix&)>;
@@ -125,7 +128,6 @@ class Outbox {
     // False when the submessage has to be dropped.
     bool open_for(const DestinationPtr& destination);
     bool begin(const DestinationPtr& destination);
-    void close();
     // Writes an INFO_TS if one is needed and `following` octets fit behind it.
     bool put_timestamp(Timestamp timestamp, std::size_t following);
     template <class Append>

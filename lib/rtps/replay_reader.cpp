@@ -617,7 +617,11 @@ void ReplayReader::send_empty_heartbeat(const ReplayContext& context, Outbox& ou
 // Shows the reader what it was sent so far and asks for an answer.
 void ReplayReader::send_heartbeat(const ReplayContext& context, MonoTime now, Outbox& out) {
     since_heartbeat_ = 0;
-    if (needs_empty_heartbeat(context)) send_empty_heartbeat(context, out);
+    if (needs_empty_heartbeat(context)) {
+        // A reader in sync skips its history if the next HEARTBEAT arrives without this one.
+        if (traits_.shares_position && !traits_.catches_up) out.close();
+        send_empty_heartbeat(context, out);
+    }
     // With nothing outstanding the reader need not answer; it only learns that it is complete.
     SequenceNumber last = announces_all(context) ? share_.high() : previous(next_send_);
     // The request for one number more acknowledges all those before it.

@@ -110,6 +110,12 @@ class ReplayReader {
                std::optional<SequenceNumber> end = {});
     // It had everything up to `high` from an earlier run, and is told nothing unless it asks.
     void go_on(SequenceNumber high);
+    // For each ACKNACK, also an unanswered one. A reader that has matched the writer anew, as after
+    // an expired lease, is behind what it has acknowledged until a request gets it a GAP.
+    void note_position(const wire::SequenceNumberSet& wanted) {
+        has_lost_position_ = wanted.base < acked_ && wanted.num_bits == 0;
+    }
+    [[nodiscard]] bool is_catching_up() const { return !complete() || has_lost_position_; }
     // Of the open numbers `owned` are the reader's; the others are irrelevant to it.
     void close(const std::vector<SequenceRange>& owned, MonoTime now);
     // Samples of the instance that `is_replaced` holds for, by their source timestamps, are not
@@ -246,6 +252,7 @@ class ReplayReader {
     ReplayChannel channel_;
     ReplayReaderTraits traits_;
     std::optional<ReplayChannel> bypassed_;  // see bypass()
+    bool has_lost_position_{false};
     bool begun_{false};
     ReaderShare share_;
     SequenceNumber acked_{1};

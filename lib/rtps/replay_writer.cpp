@@ -115,13 +115,14 @@ ReplayWriter::Place ReplayWriter::find(const Guid& reader) const {
 }
 
 void ReplayWriter::prepare(std::vector<ReplayShare> shares, const HistoryOrder& order) {
-    if (shares.size() > 1) {
+    if (shares.size() > 1 || (shares.size() == 1 && !shares.front().reserved.empty())) {
         std::vector<ArrivalRange> owed;
         std::vector<ArrivalRange> open;
         Process* process = nullptr;
         SequenceNumber above{0};
         for (const ReplayShare& share : shares) {
             owed.insert(owed.end(), share.owed.begin(), share.owed.end());
+            owed.insert(owed.end(), share.reserved.begin(), share.reserved.end());
             open.insert(open.end(), share.open.begin(), share.open.end());
             const Place place = find(share.reader);
             if (place.reader == nullptr) continue;
@@ -278,14 +279,21 @@ void ReplayWriter::lift_barriers(Process& process, MonoTime now) {
     });
 }
 
-ReplayContext ReplayWriter::context(Process& process, const ReplayReader& reader) {
+SequenceNumber ReplayWriter::barrier_of(const Process& process, const ReplayReader& reader) {
     SequenceNumber barrier = max_sequence_number;
     for (const auto& entry : process.barriers) {
         if (reader.share().owns_any({entry.from, entry.to}))
             barrier = std::min(barrier, entry.from);
     }
-    return ReplayContext{
-        heartbeat_count_, process.numbers, process.confirmed, barrier, process.singly};
+    return barrier;
+}
+
+ReplayContext ReplayWriter::context(Process& process, const ReplayReader& reader) {
+    return ReplayContext{heartbeat_count_,
+                         process.numbers,
+                         process.confirmed,
+                         barrier_of(process, reader),
+                         process.singly};
 }
 
 void ReplayWriter::note_completion(const ReplayReader& reader, bool was_settled) {
@@ -295,6 +303,8 @@ void ReplayWriter::note_completion(const ReplayReader& reader, bool was_settled)
 bool ReplayWriter::held(const Process& process, const ReplayReader& reader, MonoTime now) {
     if (!reader.traits().shares_position || reader.share().samples() > 0) return false;
     if (now < reader.quiet_until()) return true;
+    // A barrier waits for this reader's answer.
+    if (!process.barriers.empty()) return false;
     return std::ranges::any_of(process.readers, [](const auto& other) { return !other->begun(); });
 }
 
@@ -314,6 +324,7 @@ void ReplayWriter::on_acknack(const Guid& reader,
     if (target == nullptr) return;
     // Cyclone DDS sets the final flag in every ACKNACK but the pre-emptive one.
     if (acknack.final || acknack.state.base.value > 1) process->confirmed = true;
+    target->note_position(acknack.state);
     if (held(*process, *target, now)) return;
     const bool was_settled = target->settled();
     process->contacted = true;
@@ -376,7 +387,9 @@ ReplayReader* ReplayWriter::next_to_read() const {
     for (const auto& [prefix, process] : processes_) {
         for (const auto& reader : process.readers) {
             if (chosen != nullptr && comes_before(chosen->guid(), reader->guid())) continue;
-            if (reader->wants_read()) chosen = reader.get();
+            // Only after a barrier is it known which siblings a sample can reach.
+            if (reader->wants_read() && barrier_of(process, *reader) == max_sequence_number)
+                chosen = reader.get();
         }
     }
     return chosen;
@@ -419,7 +432,7 @@ std::optional<ReplayCompleted> ReplayWriter::next_completed() {
 }
 
 std::optional<ReplayWriter::ReaderStatus> ReplayWriter::status(const Guid& reader) const {
-    const ReplayReader* const target = find(reader).reader;
+    const auto [process, target] = find(reader);
     if (target == nullptr) return std::nullopt;
     const ReplayReader& known = *target;
     return ReaderStatus{known.begun(),
@@ -431,7 +444,9 @@ std::optional<ReplayWriter::ReaderStatus> ReplayWriter::status(const Guid& reade
                         known.share().high(),
                         known.has_unacknowledged(),
                         known.progress(),
-                        known.last_sent()};
+                        known.last_sent(),
+                        barrier_of(*process, known) != max_sequence_number,
+                        known.is_catching_up()};
 }
 
 }  // namespace durability::rtps

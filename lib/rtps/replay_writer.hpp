@@ -47,6 +47,9 @@ struct ReplayShare {
     // Behind everything follows an empty DATA, which ends a coherent set (8.7.6).
     bool ends_sets{false};
     std::size_t largest_payload{0};
+    // A superset of `owed` that is numbered with it, for a reader of the process that is not
+    // discovered yet and needs more. Ascending; empty: only `owed`.
+    std::vector<ArrivalRange> reserved{};
 };
 
 // Stands for all processes that were forgotten and may return; no process has this name.
@@ -141,6 +144,8 @@ class ReplayWriter {
         bool has_unacknowledged{false};
         std::uint64_t progress{0};  // see ReplayReader::progress()
         MonoTime last_sent{MonoTime::min()};
+        bool awaits_siblings{false};  // to acknowledge the GAP of a barrier
+        bool is_catching_up{false};   // so the reader takes any DATA that precedes its GAP
     };
     [[nodiscard]] std::optional<ReaderStatus> status(const Guid& reader) const;
     [[nodiscard]] std::size_t reader_count() const { return index_.size(); }
@@ -176,6 +181,9 @@ class ReplayWriter {
     [[nodiscard]] Process& process_of(const GuidPrefix& name);
     void prepare(const Place& place, const ReplayShare& share, const HistoryOrder& order);
     [[nodiscard]] ReplayContext context(Process& process, const ReplayReader& reader);
+    // The first number that the reader must not get yet. max_sequence_number: none.
+    [[nodiscard]] static SequenceNumber barrier_of(const Process& process,
+                                                   const ReplayReader& reader);
     [[nodiscard]] bool others_confirmed(const Process& process,
                                         const Process::Barrier& barrier) const;
     // Others of the process must know that numbers are not theirs before these are used.
