@@ -43,6 +43,12 @@ class DuplicateJudge {
     // The daemon has sent both.
     [[nodiscard]] Cause why_sent_again(const Sample& earlier, const Sample& copy) const {
         if (may_be_repeat(copy)) return Cause::newest_again;
+        // Such a dispose follows the daemon's own value at once, and its live writer's values
+        // later.
+        if (!model_.is_value(copy.operation) &&
+            model_.writer_of(copy.operation).vendor != reader_.vendor &&
+            model_.may_seem_alive(copy.operation, earlier.at))
+            return Cause::foreign_dispose;
         const Time answered = earlier.at + (is_steady() ? 200ms : 5s);
         return model_.has_outage({earlier.at, std::min(answered, copy.at)})
                    ? Cause::unacknowledged
@@ -99,12 +105,25 @@ class DuplicateJudge {
         return has_other_sender;
     }
 
+    // Whether values with a LIFESPAN have pushed the value out of the depth by then.
+    [[nodiscard]] bool is_evicted_by_expired(std::size_t value, Time time) const {
+        int expiring = 0;
+        for (std::size_t later = value + 1; later < model_.scenario.operations.size(); ++later) {
+            if (model_.instance_of(later) == model_.instance_of(value) && model_.is_value(later) &&
+                model_.expires(later) && model_.written(later) < time)
+                ++expiring;
+        }
+        const int depth =
+            model_.is_kept(value) ? model_.scenario.topic.depth : model_.writer_of(value).depth;
+        return depth != keep_all && expiring >= depth;
+    }
+
     [[nodiscard]] bool is_known_replacement(std::size_t later, const Sample& copy) const {
         const Period known{model_.received(later), copy.at};
         return model_.instance_of(later) == model_.instance_of(copy.operation) &&
                model_.is_value(later) && model_.writer_of(later).version == reader_.version &&
-               !model_.expires(later) && model_.is_of_owner(later) == Answer::yes &&
-               !model_.is_followed_by_older(later) &&
+               !model_.expires(later) && !is_evicted_by_expired(later, copy.at) &&
+               model_.is_of_owner(later) == Answer::yes && !model_.is_followed_by_older(later) &&
                known.from + (is_steady() ? 200ms : 5s) < known.to &&
                model_.is_connected(reader_, known);
     }

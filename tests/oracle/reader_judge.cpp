@@ -278,7 +278,8 @@ class ReaderJudge {
             return Cause::received_in_that_order;
         // In a history, an autodispose stands where the daemon saw the deletion of its writer.
         if (topic_.depth != 1 && older.is_autodispose &&
-            model_.record_of_writer(older.operation).life.to + delivery_time >= known)
+            model_.record_of_writer(older.operation).life.to + delivery_time >=
+                model_.written(newer.operation))
             return Cause::received_in_that_order;
         if (is_stand_in(older.operation)) return Cause::stand_in;
         if (may_be_for_sibling(older, newer)) return Cause::shared_position;
@@ -603,6 +604,20 @@ class ReaderJudge {
         });
     }
 
+    // When the daemon has decided on the reader's first history at the latest.
+    [[nodiscard]] Time first_round_by() const {
+        std::vector<Period> outages = model_.outcome.daemon_down;
+        if (reader_.is_remote)
+            outages.insert(
+                outages.end(), model_.outcome.link_down.begin(), model_.outcome.link_down.end());
+        std::ranges::sort(outages, {}, &Period::from);
+        Time due = record_.started + time_to_rediscover;
+        for (const Period& outage : outages) {
+            if (outage.from <= due) due = std::max(due, outage.to + time_to_rediscover);
+        }
+        return due;
+    }
+
     // The reader's history would overwrite a newer value at a KEEP_LAST sibling, or the reader was
     // created while the history of a sibling of depth 1 was in flight.
     [[nodiscard]] bool is_hindered_by_sibling(std::size_t operation) const {
@@ -612,16 +627,17 @@ class ReaderJudge {
             if (other.depth == keep_all || other.durability == Durability::volatile_kind)
                 return false;
             // A history reaches only a sibling that is still being served, and a resend any.
-            const bool is_reached = record_.started < started + time_to_rediscover ||
-                                    !model_.is_in_view(reader_, {started, record_.started}) ||
-                                    model_.may_seem_alive(operation, record_.started);
+            const auto [first, second] = std::minmax(started, record_.started);
+            const bool is_reached = second < first + time_to_rediscover ||
+                                    !model_.is_in_view(reader_, {first, second}) ||
+                                    model_.may_seem_alive(operation, second);
             return (is_reached && may_have_missed_newer(operation)) ||
                    (other.depth == 1 && takes_history() && started < record_.started &&
                     record_.started < started + delivery_time &&
                     model_.written(operation) < record_.started);
         };
-        return std::ranges::any_of(
-            model_.siblings_of(index_, operation, record_.started + delivery_time), hinders);
+        return std::ranges::any_of(model_.siblings_of(index_, operation, first_round_by()),
+                                   hinders);
     }
 
     [[nodiscard]] Cause why_lacking(std::size_t operation) const {
@@ -653,10 +669,14 @@ class ReaderJudge {
                 continue;
             if (model_.received(other) == never) return true;
             // The daemon cannot tell whether the writer went on during an outage.
+            const bool is_replaced_beside_reader =
+                other > operation && reader_.is_remote && writer.is_remote &&
+                model_.instance_of(other) == model_.instance_of(operation);
             const Time end = model_.record_of_writer(other).life.to;
             if (end != never && record_.started < end + owner_lease &&
                 !model_.is_connected(writer, {end, end + owner_lease}) &&
-                (has(operation) || model_.may_seem_alive(operation, record_.started)))
+                (has(operation) || is_replaced_beside_reader ||
+                 model_.may_seem_alive(operation, record_.started)))
                 return true;
         }
         return false;

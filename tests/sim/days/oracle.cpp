@@ -63,6 +63,21 @@ bool is_current(std::span<const Reception> received, std::size_t index) {
         });
 }
 
+// Whether `received[index]` replaces a daemon's value by the one that the subscriber has, or is
+// about to get, from its publisher.
+bool is_as_without_daemon(std::span<const Reception> received, std::size_t index) {
+    const Reception& extra = received[index];
+    const auto is_direct_copy = [&](const Reception& one) {
+        return !one.daemon && one.message.value == extra.message.value &&
+               one.at < extra.at + time_to_rediscover;
+    };
+    if (index == 0 || !received[index - 1].daemon ||
+        received[index - 1].message.value == extra.message.value)
+        return false;
+    return (index > 1 && is_direct_copy(received[index - 2])) ||
+           (index + 1 < received.size() && is_direct_copy(received[index + 1]));
+}
+
 bool is_latched_node(const EndpointLife& endpoint) {
     return endpoint.qos.is_latched && !endpoint.node.is_tool();
 }
@@ -118,7 +133,9 @@ class DayRules {
             return Fault::to_other_host;
         if (is_follow_up(subscriber, publisher, received, index)) {
             const auto order = check_order(subscriber, publisher, received.first(index + 1), index);
-            return order == Fault::outdated ? Fault::outdated : Fault::followed_up;
+            return order == Fault::outdated && !is_as_without_daemon(received, index)
+                       ? Fault::outdated
+                       : Fault::followed_up;
         }
         if (const auto fault = check_cover(publisher, extra.at)) return fault;
         if (is_premature(subscriber, publisher, extra)) return Fault::premature;
@@ -141,7 +158,9 @@ class DayRules {
                                                  std::size_t index) const {
         const Reception& extra = received[index];
         const Duration end = std::min(subscriber.life.to, plan_.length) - time_to_serve;
-        if (extra.at > end || is_current(received, index)) return std::nullopt;
+        if (extra.at > end || is_current(received, index) ||
+            (!is_kept_ && is_as_without_daemon(received, index)))
+            return std::nullopt;
         for (const RosMessage& part : split_by_frame(extra.message)) {
             const auto concerns = [&](const Reception& one) {
                 return concern_the_same(part, one.message);
