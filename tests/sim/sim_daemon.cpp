@@ -257,7 +257,9 @@ MonoTime SimDaemon::next_deadline() const {
 
 std::vector<TopicEffect> SimDaemon::reload(const Config& config, Now now) {
     if (rate_.rate() != config.replay.max_rate) rate_.set_rate(config.replay.max_rate);
-    auto effects = service_->reload(config, now);
+    Config loaded = config;
+    if (events_.on_trace) loaded.log.level = LogLevel::trace;
+    auto effects = service_->reload(loaded, now);
     turn(now);
     return effects;
 }
