@@ -17,9 +17,9 @@ TEST_CASE("an outage counts until each writer beside the reader has answered") {
     writers.suspect(source(1));
     writers.suspect(source(2));
     writers.on_outage(returned);
-    writers.on_answer(source(1));
+    writers.on_answer(source(1), source(1));
     CHECK((writers.link_returned() == returned));
-    writers.on_answer(source(2));
+    writers.on_answer(source(2), source(2));
     CHECK((writers.link_returned() == MonoTime::min()));
 }
 

@@ -77,6 +77,18 @@ TEST_CASE("a reader that had seemed confined gets the value of another host") {
         9.198 daemon starts)") == "0");
 }
 
+TEST_CASE("a sibling that cannot get its history does not block a resend") {
+    CHECK(replayed(R"(
+        topic depth=1 rule
+        world two_hosts link_delay=0.030
+        0.500 w0 starts cyclone transient
+        1.000 w0 writes 0
+        2.000 r0 starts cyclone remote
+        10.000 r1 starts cyclone remote transient process=r0
+        15.000 w1 starts cyclone transient
+        15.005 w1 writes 0)") == "1");
+}
+
 TEST_CASE("beside a VOLATILE sibling, a history itself ends with the newest value") {
     CHECK(replayed(R"(
         topic keys=3 keep_all

@@ -192,6 +192,8 @@ TEST_CASE("robot days: rare situations of crash cover beyond the usual seeds", "
         {"the link drops while a round waits, after the publisher has answered", 577715368},
         {"a link that drops twice hides a subscriber that has met the publisher", 577713897},
         {"a publisher writes and crashes before the end of an outage is noticed", 771839043},
+        {"a subscriber meets the publisher, and its lease expires before its round", 269349269},
+        {"a replay writer that is hidden after a repeat must not repeat again", 905771081},
     }));
     INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);
     const Plan plan = generate_day_with_launches(seed);
@@ -237,6 +239,10 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
          296832248},
         {"a map's node restarts confined, while an older map of another host remains", 95923223},
         {"the copy of a map arrives before its live publisher is discovered", 95925444},
+        {"a crashed process does not answer the poll of its host", 269348880},
+        {"an old backlog arrives after the copy of a newer command", 905660341},
+        {"a publisher answers and crashes, and one with a newer map ends in the same round",
+         905708924},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

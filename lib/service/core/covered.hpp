@@ -2,6 +2,7 @@
 // had from the daemon or was present for, and the doubts that a restart must keep. Plain values.
 #pragma once
 
+#include "model/source_numbers.hpp"
 #include "service/core/arrival_set.hpp"
 #include "store/api/commands.hpp"
 
@@ -45,6 +46,9 @@ struct Covered {
     std::optional<Arrival> lacked_through{};
     // Of a reader that has left: the writers on its host that were cut off with it. Not stored.
     std::vector<Guid> cut_off_writers{};
+    // Under crash cover: what live writers held for a reader that left before its first round. Not
+    // stored.
+    SourceNumbers left_to_writers{};
 
     [[nodiscard]] bool is_there() const { return until == store::max_arrival; }
     [[nodiscard]] bool is_everything() const { return is_there() && missing.empty(); }

@@ -38,10 +38,17 @@ std::vector<GuidPrefix> HostPolls::tick(MonoTime now) {
     return answered;
 }
 
-// Any datagram counts as an answer, so all are probed a few times in case the true one is lost.
-bool HostPolls::probe(const Poll& poll, MonoTime now) {
+// Any datagram counts as an answer, so all are probed a few times in case the true one is lost. A
+// participant that stays silent while the link is known to work has crashed.
+bool HostPolls::probe(Poll& poll, MonoTime now) {
     const discovery::Spdp& spdp = ingest_.spdp();
     const bool is_early = now < after(poll.began, Timing::host_answer);
+    const auto has_just_answered = [&](const GuidPrefix& prefix) {
+        const discovery::RemoteParticipant* const remote = spdp.find(prefix);
+        return remote != nullptr && remote->heard > std::max(poll.began, now - poll_interval);
+    };
+    if (std::ranges::any_of(poll.participants, has_just_answered)) ++poll.answered_rounds;
+    const bool awaits_silent = poll.answered_rounds * poll_interval < 2 * Timing::unreachable;
     bool have_all_answered = !is_early;
     for (const auto& [prefix, remote] : spdp.participants()) {
         if (remote.user->is_on_this_host ||
@@ -49,10 +56,13 @@ bool HostPolls::probe(const Poll& poll, MonoTime now) {
             continue;
         if (remote.admission == discovery::Admission::pending) {
             have_all_answered = false;
-        } else if (is_early || remote.heard <= poll.began ||
-                   ingest_.sedp().lacks_writers_of(prefix)) {
+        } else if (is_early ||
+                   (remote.heard <= poll.began ? awaits_silent
+                                               : ingest_.sedp().lacks_writers_of(prefix))) {
             have_all_answered = false;
             ingest_.ask_for_writers(prefix, now);
+        } else if (awaits_silent && poll.participants.contains(prefix)) {
+            ingest_.probe_participant(prefix);
         }
     }
     return have_all_answered;

@@ -29,9 +29,10 @@ class HostPolls {
         MonoTime began{};
         MonoTime due{};
         std::set<GuidPrefix> participants{};
+        int answered_rounds{0};  // of probes, by any of `participants`
     };
     // Probes the host's participants. False: one of them has not answered yet.
-    bool probe(const Poll& poll, MonoTime now);
+    bool probe(Poll& poll, MonoTime now);
     // Whether the unknown participants beside this one would have answered an announcement.
     [[nodiscard]] bool are_announcements_answered(const GuidPrefix& participant,
                                                   MonoTime now) const;

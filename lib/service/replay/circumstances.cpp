@@ -108,17 +108,21 @@ MonoTime known_writers_until(const ReaderScope& scope) {
     return until;
 }
 
+// Until when a new participant that has not named its writers is awaited.
+MonoTime announcements_until(const ReaderScope& scope) {
+    const MonoTime now = scope.now;
+    if (!scope.facts.expects_writers(scope.reader, now - Timing::unreachable))
+        return MonoTime::min();
+    return std::min(after(now, Timing::probe_answer),
+                    after(scope.reader.last_waits_since, Timing::unreachable));
+}
+
 // A launch starts publishers beside the reader. The wait is bounded, so the reader cannot starve.
 MonoTime new_writers_until(const ReaderScope& scope) {
-    const LateReader& reader = scope.reader;
-    const MonoTime now = scope.now;
-    const MonoTime settled = std::max(reader.waiting_since, reader.link_settles);
-    const MonoTime found =
-        std::min(scope.facts.last_newcomer(reader), after(settled, Timing::newcomer_writers));
+    const MonoTime found = std::min(scope.facts.last_newcomer(scope.reader),
+                                    after(scope.reader.last_waits_since, Timing::newcomer_writers));
     const MonoTime until = after(found, Timing::newcomer_writers);
-    if (now < until || !scope.facts.expects_writers(reader, now - Timing::unreachable))
-        return until;
-    return std::min(after(now, Timing::probe_answer), after(settled, Timing::unreachable));
+    return scope.now < until ? until : std::max(until, announcements_until(scope));
 }
 
 // What is sent to the reader may also reach a sibling that is still unknown, even a VOLATILE one.
@@ -157,11 +161,12 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
     // A round that may send a value also waits for undiscovered writers. The correction of an older
     // value that the daemon has sent is too urgent to wait for the reader's link.
     const bool sends_value = may_be_outdated || (is_resend && wants_newest(group, reader));
-    if (sends_value)
-        result.returning_until = std::max(result.returning_until, new_writers_until(scope));
-    // After an outage, a log can also overwrite a value at a KEEP_LAST reader.
-    const bool ends_with_newest = reader.rule.kind != OrderingRule::Kind::log &&
-                                  !reader.is_daemon() && (is_resend || reader.was_cut_off);
+    if (sends_value) result.new_writers_until = new_writers_until(scope);
+    // A log can also overwrite a value at a KEEP_LAST reader.
+    const bool keeps_last = reader.rule.kind != OrderingRule::Kind::log && !reader.is_daemon();
+    if (keeps_last && !wants_newest(group, reader) && order.sent.empty())
+        result.new_writers_until = announcements_until(scope);
+    const bool ends_with_newest = keeps_last && (is_resend || reader.was_cut_off);
     if ((sends_value || ends_with_newest) && order.sent.empty())
         result.returning_until = std::max(result.returning_until, link_until(scope));
     if (is_resend && !(has_lacks && group.policy.is_cover())) return result;

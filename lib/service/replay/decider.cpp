@@ -41,36 +41,29 @@ bool expect_announced(const LateReader& reader,
     return true;
 }
 
-// The samples that the daemon could not get, and that the reader may have from their writers.
-std::vector<OrderedValue> missed_values(const ReaderScope& scope) {
-    const LateReader& reader = scope.reader;
-    std::vector<OrderedValue> values;
-    if (supplements_log(scope)) return values;
-    const MonoTime since = std::min(reader.overwritable_since(), reader.request.sibling_since);
-    for (const ServedGroup* group : scope.competing_groups()) {
-        for (const auto& [last, noticed, location] : group->missed.all()) {
-            if (!discovery::could_discover(location, reader.location) || since > noticed.mono)
-                continue;
-            // A sample that arrives soon after may be another writer's backlog, so only its
-            // timestamp can make it the newer.
-            const MonoTime settled = after(noticed.mono, Timing::periodic_repair);
-            const Arrival rank =
-                scope.now < settled ? store::max_arrival : scope.progress.arrival_at(settled) + 1;
-            values.push_back({last, {rank, to_timestamp(noticed.wall), WriterClock::local}});
-        }
-    }
-    return values;
+// Whether the LIFESPAN of all samples that the live writer has delivered has ended.
+bool has_only_expired(const ReaderScope& scope, const Guid& guid) {
+    return std::ranges::any_of(scope.competing_groups(), [&](const ServedGroup* group) {
+        const auto found = group->writers.find(guid);
+        if (found == group->writers.end()) return false;
+        const SourceWriter& writer = found->second;
+        const MonoTime written = std::max({writer.last_stamped,
+                                           writer.first_samples.last_arrived(),
+                                           writer.appeared,
+                                           group->opened});
+        return after(written, to_duration(writer.data.qos.lifespan)) < scope.now;
+    });
 }
 
 std::vector<Guid> evictable_sources(const ReaderScope& scope) {
     std::vector<Guid> sources;
-    const OrderingRule& rule = scope.reader.rule;
-    if (rule.kind == OrderingRule::Kind::log || rule.is_per_writer) return sources;
+    if (scope.reader.rule.is_per_writer) return sources;
     for (const auto& [writer, pair] : scope.reader.settling.pairs()) {
         // The reader has the values from the writer's history, or from the time since their match.
         const bool has_values = (pair.traits.serves_history && !pair.held().empty()) ||
                                 (scope.reader.has_decided && pair.held().last.value > 0);
-        if (has_values && !pair.has_ended() && !scope.group.writers.contains(writer))
+        if (has_values && !pair.has_ended() && !scope.group.writers.contains(writer) &&
+            !has_only_expired(scope, writer))
             sources.push_back(pair.traits.source);
     }
     return sources;
@@ -166,6 +159,26 @@ const Decider& decider_for(const ServedGroup& group, const LateReader& reader) {
 
 const Decider& ReaderScope::decider() const {
     return decider_for(group, reader);
+}
+
+std::vector<OrderedValue> missed_values(const ReaderScope& scope) {
+    const LateReader& reader = scope.reader;
+    std::vector<OrderedValue> values;
+    if (supplements_log(scope)) return values;
+    const MonoTime since = reader.overwritable_since();
+    for (const ServedGroup* group : scope.competing_groups()) {
+        for (const auto& [last, noticed, location] : group->missed.all()) {
+            if (!discovery::could_discover(location, reader.location) || since > noticed.mono)
+                continue;
+            // A sample that arrives soon after may be another writer's backlog, so only its
+            // timestamp can make it the newer.
+            const MonoTime settled = after(noticed.mono, Timing::periodic_repair);
+            const Arrival rank =
+                scope.now < settled ? store::max_arrival : scope.progress.arrival_at(settled) + 1;
+            values.push_back({last, {rank, to_timestamp(noticed.wall), WriterClock::local}});
+        }
+    }
+    return values;
 }
 
 bool supplements_log(const ReaderScope& scope) {

@@ -60,6 +60,8 @@ class Decider {
 // Whether the group is only observed, and the reader keeps every sample of a kept group. No sample
 // then overwrites a value.
 [[nodiscard]] bool supplements_log(const ReaderScope& scope);
+// The samples that the daemon could not get, and that the reader may have from their writers.
+[[nodiscard]] std::vector<OrderedValue> missed_values(const ReaderScope& scope);
 // Whether rule H2 holds for the group: for whole samples, or on tf_static for frames.
 [[nodiscard]] bool newest_value_wins(const ServedGroup& group);
 [[nodiscard]] bool goes_by_frames(const ServedGroup& group);

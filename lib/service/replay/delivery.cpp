@@ -40,6 +40,7 @@ void Delivery::enter(LateReader& reader, State state, std::string_view reason) {
     if (state != State::done) return;
     reader.request = {};
     reader.round = {};
+    reader.decision.superseded = {};
     reader.settling.end_round();
     if (reader.asked)
         reader.asked->end_round(reader.is_daemon() || !reader.settling.has_open_window());
@@ -326,6 +327,8 @@ void Delivery::on_delivered(const Guid& reader, MonoTime now) {
     late.delivered = now;
     progress_.of(key_, reader).miss_only(late.unsent());
     if (!late.is_open()) enter(late, State::done, "the reader has acknowledged everything");
+    // A refused reader has only joined a sibling's resend, and the next run must refuse it again.
+    if (!late.cure.empty()) return progress_.forget_reader(key_, reader);
     record_doubts(late, now);
     progress_.save(key_);
 }
@@ -382,6 +385,11 @@ void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
     record.cut_off_writers = late.settling.cut_off_writers(scope(late, last_heard));
     for (const Guid& writer : record.cut_off_writers)
         record.add_unconfirmed({{writer, store::max_arrival}});
+    for (const auto& [writer, pair] : late.settling.pairs()) {
+        if (group_.policy.is_cover() && !late.has_decided && !pair.held().empty())
+            record.left_to_writers.ranges[pair.traits.source] = {
+                {SequenceNumber{1}, pair.held().last}};
+    }
     // The reader has left again before the round for its last absence.
     if (late.request.left_at != store::max_arrival) record.lacked_through = late.request.left_at;
     // Writers had no time to repair the last samples. The record has the open windows.
@@ -399,6 +407,7 @@ void Delivery::begin_waiting(LateReader& reader, MonoTime now) {
     reader.waiting_since = now;
     reader.rule = decider_for(group_, reader).ordering(group_, reader);
     reader.launch_asked = reader.link_asked = MonoTime::min();
+    reader.last_waits_since = MonoTime::max();
     for (const ServedGroup* group : facts_.competing_groups(group_, reader)) {
         for (const auto& [guid, writer] : group->writers)
             reader.settling.ask(scope(reader, now), writer);

@@ -139,6 +139,7 @@ class Delivery {
                                          const Circumstances& known,
                                          MonoTime now);
     [[nodiscard]] MonoTime start_ready(Now now);
+    void note_sibling_gaps(LateReader& reader, MonoTime now) const;
     void start_deciding(LateReader& reader, MonoTime now);
     void continue_search(Now now);
     void end_deciding(LateReader& reader, Now now);

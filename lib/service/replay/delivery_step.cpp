@@ -225,10 +225,16 @@ Circumstances Delivery::circumstances(const LateReader& reader, MonoTime now) co
     return result;
 }
 
-// The link and launches are probed after all other waits, so that their answers are fresh when
-// samples are sent.
+// New writers, the link and launches are awaited last, so that this evidence is fresh when samples
+// are sent.
 Waiting Delivery::wait_and_probe(LateReader& reader, const Circumstances& known, MonoTime now) {
     const Waiting waiting = must_wait(known, now);
+    const bool is_probing = waiting.reason == Wait::link || waiting.reason == Wait::launch ||
+                            waiting.reason == Wait::nothing;
+    if (!is_probing) reader.launch_asked = reader.link_asked = MonoTime::min();
+    reader.last_waits_since = is_probing || waiting.reason == Wait::new_writers
+                                  ? std::min(reader.last_waits_since, now)
+                                  : MonoTime::max();
     if (waiting.reason == Wait::link && waiting.until == MonoTime::max()) {
         actions_.emplace_back(action::Monitor{reader.data.guid.prefix, now});
         reader.link_asked = now;
@@ -240,9 +246,6 @@ Waiting Delivery::wait_and_probe(LateReader& reader, const Circumstances& known,
         reader.launch_asked = now;
         return {Wait::launch, launch_until(scope(reader, now))};
     }
-    if (waiting.reason != Wait::link && waiting.reason != Wait::launch &&
-        waiting.reason != Wait::nothing)
-        reader.launch_asked = reader.link_asked = MonoTime::min();
     return waiting;
 }
 
@@ -264,8 +267,12 @@ MonoTime Delivery::start_ready(Now now) {
         if (known.publisher_until == MonoTime::max() && !reader->is_daemon())
             actions_.emplace_back(action::StartHold{reader->data.guid});
         if (is_left) continue;
+        // Crash cover could poll for each remote reader, and so does only if it has a value to
+        // send.
+        const bool needs_poll =
+            !group_.policy.is_cover() || reader->link_settles <= known.returning_until;
         if (reader->host_poll == LateReader::HostPoll::possible &&
-            now.mono < reader->link_settles && reader->link_settles <= known.returning_until) {
+            now.mono < reader->link_settles && needs_poll) {
             reader->host_poll = LateReader::HostPoll::started;
             actions_.emplace_back(action::PollHost{reader->data.guid});
         }
@@ -291,6 +298,19 @@ MonoTime Delivery::start_ready(Now now) {
     return search_ ? due : now.mono;
 }
 
+// The round must not overwrite what the siblings that it reaches may have, and the store lacks.
+void Delivery::note_sibling_gaps(LateReader& reader, MonoTime now) const {
+    LateReader::Request& request = reader.request;
+    request.missed_at_siblings.clear();
+    for (const auto& [guid, sibling] : readers_) {
+        if (!is_reached(sibling, reader) || sibling.rule.kind == OrderingRule::Kind::log) continue;
+        std::ranges::copy(missed_values(scope(sibling, now)),
+                          std::back_inserter(request.missed_at_siblings));
+        request.unheard_at_siblings =
+            std::max(request.unheard_at_siblings, sibling.settling.unheard().link_returned());
+    }
+}
+
 void Delivery::start_deciding(LateReader& reader, MonoTime now) {
     Covered& progress = progress_.of(key_, reader.data.guid);
     progress.begin();
@@ -308,7 +328,7 @@ void Delivery::start_deciding(LateReader& reader, MonoTime now) {
         (reader.request.is_resend_only || repeats_before_outage(reader) ||
          (reader.shares_position() && readers_.size() > 1)) &&
         reader.needs_repeats() && !reader.rule.drops_older();
-    reader.request.sibling_since = oldest_sibling_with_depth(reader, readers_);
+    note_sibling_gaps(reader, now);
     const std::uint64_t samples_taken = context_.groups.samples_taken(group_.meta.key.topic);
     const ReaderScope around = scope(reader, now);
     reader.settling.begin_search(around, samples_taken);
@@ -407,7 +427,6 @@ void Delivery::share_with_siblings(const LateReader& reader) {
         }
         const ArrivalSet added = reader.decision.owed.without(decision.owed);
         if (added.empty()) continue;
-        sibling.request.has_joined = true;
         decision.owed.add(added);
         decision.spans.add(added);
         decision.unordered_after =
@@ -428,6 +447,7 @@ void Delivery::give_numbers() {
         share.reader = reader->data.guid;
         ArrivalSet missing = reader->unsent();
         share.owed = reader->decision.owed.ranges();
+        share.reserved = reserved_for_siblings(*reader).ranges();
         const ArrivalSet tail = reader->tail();
         share.open = tail.ranges();
         progress_.note_open_tail(key_, tail);

@@ -96,6 +96,11 @@ bool was_live_with(const PublisherLife& life, const LateReader& reader) {
             life.ended > since);
 }
 
+// For a writer that has ended unseen: when it was last heard, or else the end of the downtime.
+MonoTime unheard_until(const PublisherLife& life, const ServedGroup& group) {
+    return life.ended == MonoTime::min() ? group.opened : life.ended;
+}
+
 // The part of a writer's state that follows from its stored record.
 WriterState recorded_state(const ServedGroup& group,
                            const Publisher& publisher,
@@ -443,7 +448,8 @@ bool DomainFacts::may_have_met_unseen(const Guid& source, const LateReader& read
     const bool has_ended_earlier = life.ended == MonoTime::min() && !life.was_live_before_start;
     if (has_ended_earlier && !reader.settling.may_be_unsettled(source)) return false;
     if (life.was_live_before_start && life.ended == MonoTime::min() &&
-        (reader.precedes_daemon || reader.was_served_before()))
+        ((reader.precedes_daemon && !life.publisher.is_of_earlier_boot) ||
+         reader.was_served_before()))
         return true;
     // When all leases of the reader's host expired, only the link may have been down.
     MonoTime returned = from_.reachability.returned(reader.location.host);
@@ -494,7 +500,7 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
         decider_for(group, reader).has_windows())
         result.ended_unseen = MonoTime::min();
     if (!result.is_live && decider_for(group, reader).has_windows()) {
-        if (may_have_met_unseen(source, reader)) result.ended_unseen = life.ended;
+        if (may_have_met_unseen(source, reader)) result.ended_unseen = unheard_until(life, group);
         result.was_beside_reader = result.ended_unseen && was_cut_off_with(life, reader);
         const bool has_matched_unseen =
             result.ended_unseen || (reader.precedes_daemon && result.is_heard);

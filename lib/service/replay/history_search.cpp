@@ -26,11 +26,15 @@ void HistorySearch::add(const ReaderScope& scope) {
         if (group->state == ServedGroup::State::open && !is_unreadable)
             unsurveyed_[group->handle].push_back(reader.data.guid);
     }
-    // Only another writer's sample can be newer although it arrived earlier.
+    // A sample can be newer although it arrived earlier: another writer's, or one behind a gap that
+    // copies have filled.
+    const bool is_unordered =
+        input.writers.size() > 1 || std::ranges::any_of(input.writers, [](const auto& one) {
+            return one.second.copied_through.value > 0;
+        });
     const bool needs_all = !input.is_resend_only || !input.moved.empty() ||
                            !input.gaps.evictable.empty() || input.has_contested_disposes() ||
-                           input.has_heard_rivals() ||
-                           (input.rule.drops_older() && input.writers.size() > 1);
+                           input.has_heard_rivals() || (input.rule.drops_older() && is_unordered);
     survey_next_ = survey_start_ = std::min(survey_start_, needs_all ? 0 : range.first);
 }
 

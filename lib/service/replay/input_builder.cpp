@@ -32,7 +32,8 @@ void add_unheard(const ReaderScope& scope, RoundInput& input) {
         !(is_keep_last || reader.rule.drops_older()) || supplements_log(scope))
         return;
     std::optional<MonoTime> until = last_unheard_end(scope);
-    MonoTime link_returned = reader.settling.unheard().link_returned();
+    MonoTime link_returned =
+        std::max(reader.settling.unheard().link_returned(), reader.request.unheard_at_siblings);
     for (const auto& [source, state] : input.writers) {
         if (!reader.settling.has_record()) break;
         until = std::max(until, state.ended_unseen);
@@ -43,10 +44,10 @@ void add_unheard(const ReaderScope& scope, RoundInput& input) {
     // just afterwards are no newer.
     if (link_returned != MonoTime::min()) {
         until = std::max(until, std::optional(after(link_returned, Timing::periodic_repair)));
-        input.reader.left_at = reader.request.left_at;
         input.gaps.is_behind_link = true;
     }
     if (!until) return;
+    input.reader.left_at = reader.request.left_at;
     input.gaps.unheard_after = std::max(scope.progress.arrival_at(*until), input.backlog.last);
     // A writer that has not answered since the outage may have replaced its own part.
     const auto& unanswered = reader.settling.unheard().unanswered();
@@ -206,14 +207,16 @@ RoundInput build_round_input(const ReaderScope& scope,
                                 .doubts = reader.settling.round_doubts(),
                                 .has_other_input = reader.has_decided ||
                                                    reader.was_served_before() || groups.size() > 1,
-                                .receipts = reader.settling.receipts()},
+                                .receipts = reader.settling.receipts(),
+                                .held = progress.left_to_writers},
                      .gaps = scope.decider().gaps(scope),
                      .backlog = scope.progress.backlog(),
                      .samples_taken = samples_taken,
                      .is_cover = scope.group.policy.is_cover(),
                      .is_resend_only = reader.request.is_resend_only,
                      .repeats_at_once = reader.request.repeats_at_once};
-    if (reader.request.spares_sibling) input.rule.kind = OrderingRule::Kind::newest_only;
+    input.rule.spares_sibling = reader.request.spares_sibling;
+    std::ranges::copy(reader.request.missed_at_siblings, std::back_inserter(input.gaps.missed));
     for (const ServedGroup* group : groups) {
         if (group != &scope.group) add_writers(scope, *group, input);
         add_limits(*group, input.gaps);

@@ -46,8 +46,8 @@ struct LateReader {
         bool is_resend_only{false};
         bool spares_sibling{false};  // so only the newest values are resent
         bool repeats_at_once{false};
-        bool has_joined{false};                   // the reader also gets what only a sibling needs
-        MonoTime sibling_since{MonoTime::max()};  // see oldest_sibling_with_depth()
+        std::vector<OrderedValue> missed_at_siblings{};  // StoreGaps::missed; see is_reached()
+        MonoTime unheard_at_siblings{MonoTime::min()};   // their UnheardWriters::link_returned()
         Arrival left_at{store::max_arrival};
         std::map<Guid, Arrival> released{};
     };
@@ -82,6 +82,7 @@ struct LateReader {
     bool types_may_differ{false};
     std::uint64_t ticket{0};  // of the request for the last arrival at its match
     MonoTime waiting_since{};
+    MonoTime last_waits_since{MonoTime::max()};  // see Delivery::wait_and_probe(); max(): not yet
     MonoTime siblings_until{MonoTime::min()};
     MonoTime link_settles{MonoTime::min()};  // writers behind the reader's link may be undiscovered
     HostPoll host_poll{HostPoll::none};

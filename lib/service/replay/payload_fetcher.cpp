@@ -64,10 +64,23 @@ bool may_buffer_older(const Delivery& delivery,
     bool overhears = false;
     for (const auto& [guid, sibling] : delivery.readers()) {
         if (sibling.state < LateReader::State::sending) return false;
-        overhears = overhears || may_overhear(reader, sibling);
+        overhears = overhears || may_overhear(reader, sibling, writer);
     }
     const auto status = overhears ? writer.status(reader.data.guid) : std::nullopt;
     return status && status->begun && !status->complete;
+}
+
+// The deliveries of all readers that a sample for `reader` can reach.
+std::set<DeliveryKey> deliveries_reached(const DeliveryTable& table,
+                                         const Delivery& delivery,
+                                         const Guid& reader) {
+    std::set<DeliveryKey> keys;
+    for (const auto& [guid, one] : delivery.readers()) {
+        if (guid != reader && !one.shares_position()) continue;
+        for (const DeliveryTable::Match& match : table.of_reader(guid))
+            keys.insert(match.key);
+    }
+    return keys;
 }
 
 // Whether the sample is a disposed row of a table, which a live writer would never show as alive.
@@ -91,14 +104,17 @@ bool may_overwrite(const store::ReadSample& sample,
     });
 }
 
-// A repeat may have waited for another group, and is needless after a newer live value. A GAP would
-// take it from the reader's siblings too.
+// A repeat may have waited for another group, and a deferred operation for its writer. Both are
+// needless after a newer live value. A GAP would take them from the reader's siblings too.
 bool is_outdated_repeat(const store::ListedSample& sample,
                         const LateReader& reader,
                         const Delivery& delivery) {
     const Round& round = reader.round;
-    return reader.decision.repeats.contains(sample.arrival) && round.is_replaced(sample) &&
-           !round.input().reader.misses(sample) && !round.is_doubted(sample) &&
+    const bool is_repeat = reader.decision.repeats.contains(sample.arrival) &&
+                           !round.input().reader.misses(sample) && !round.is_doubted(sample);
+    const bool is_deferred = sample.lifecycle != Lifecycle::data &&
+                             round.live_sender(sample) != nullptr && !round.is_understood(sample);
+    return (is_repeat || is_deferred) && round.is_replaced(sample) &&
            (!reader.shares_position() || delivery.readers().size() == 1);
 }
 
@@ -164,14 +180,24 @@ void PayloadFetcher::request(Now now) {
 
 Arrival PayloadFetcher::last_in_order(const Delivery& delivery, const Guid& reader) const {
     const auto rank = [this](Arrival one) { return context_.history_order.rank_of(one); };
+    // To wait for a sibling that waits for this reader would be a deadlock.
+    const auto awaits_reader = [&](const Guid& sibling) {
+        return std::ranges::any_of(deliveries_.of_reader(sibling), [&](const auto& match) {
+            const rtps::ReplayWriter& writer =
+                facts_.replay_writer(deliveries_.find(match.key)->group());
+            const auto status = writer.status(sibling);
+            return status && status->awaits_siblings && writer.first_unacknowledged(reader);
+        });
+    };
     Arrival last = store::max_arrival;
-    for (const DeliveryTable::Match& match : deliveries_.of_reader(reader)) {
-        const Delivery& other = *deliveries_.find(match.key);
+    for (const DeliveryKey& key : deliveries_reached(deliveries_, delivery, reader)) {
+        const Delivery& other = *deliveries_.find(key);
         if (&other == &delivery || !(is_history(other.group()) || is_history(delivery.group())))
             continue;
         for (const auto& [guid, one] : other.readers()) {
             // A sample for one reader of a Cyclone DDS process can reach the others too.
-            if (guid != reader && !(one.shares_position() && one.knows_us)) continue;
+            if (guid != reader && (!one.shares_position() || !one.knows_us || awaits_reader(guid)))
+                continue;
             if (is_about_to_send(one)) return 0;
             const rtps::ReplayWriter& writer = facts_.replay_writer(other.group());
             if (may_buffer_older(other, one, writer)) return 0;
@@ -210,7 +236,8 @@ std::vector<Settling*> PayloadFetcher::receivers_of(const Delivery& delivery,
     std::vector<Settling*> receivers;
     if (reader.state != LateReader::State::sending) return receivers;  // all is acknowledged
     for (const auto& [guid, one] : delivery.readers()) {
-        const bool may_receive = &one == &reader || may_overhear(one, reader);
+        const bool may_receive =
+            &one == &reader || may_overhear(one, reader, facts_.replay_writer(delivery.group()));
         if (!may_receive || !one.needs_repeats()) continue;
         for (const DeliveryTable::Match& match : deliveries_.of_reader(guid)) {
             Delivery& other = *deliveries_.find(match.key);
@@ -294,8 +321,10 @@ bool PayloadFetcher::screen(const Target& to, const Stored& sample, Outgoing& re
     if (goes_by_frames(group) && !screen_frames(to, sample, replay)) return false;
     replay.instance = drops ? reader.rule.series_of(listed.instance, source) : 0;
     if (listed.instance == 0 || listed.lifecycle == Lifecycle::unregister) return true;
+    // A sibling may match other writers than the reader for which the sample was judged.
+    const bool is_shared = reader.shares_position() && delivery.readers().size() > 1;
     for (Settling* settling : told)
-        settling->on_sent(reader, listed, is_outdated || reader.request.has_joined);
+        settling->on_sent(reader, listed, is_outdated || is_shared);
     return true;
 }
 
@@ -325,13 +354,14 @@ bool PayloadFetcher::screen_frames(const Target& to, const Stored& sample, Outgo
     return outdated.size() < frames.size();
 }
 
-// In a history, only a repeat can be outdated, and only by a value that the reader can read.
+// In a history, only a repeat or a deferred operation can be outdated, and only by a value that the
+// reader can read.
 bool PayloadFetcher::is_outdated_by(const LiveSample& live,
                                     const Delivery& delivery,
                                     const LateReader& reader) const {
     const bool drops_older = reader.rule.drops_older();
     if (reader.state == LateReader::State::done || reader.round.input().is_requested ||
-        (!drops_older && reader.decision.repeats.empty()))
+        (!drops_older && reader.decision.repeats.empty() && reader.decision.deferred.empty()))
         return false;
     if (live.group != &delivery.group() &&
         deliveries_.find(live.group->replay.guid.entity, reader.data.guid) == nullptr)

@@ -116,15 +116,15 @@ void ReaderProgress::add_missing_for_all(EntityId writer, std::span<const Arriva
 }
 
 void ReaderProgress::note_unreached(EntityId writer,
-                                    Arrival reached,
+                                    const Covered::Unconfirmed& samples,
                                     const std::function<bool(const DeliveryKey&)>& is_absent) {
     for (auto& [key, process] : of_writer(processes_, writer)) {
         if (!is_absent(key)) continue;
         bool has_changed = false;
         for (auto& [reader, covered] : process.readers) {
             if (covered.is_there())
-                has_changed = covered.note_doubts({{Guid{}, reached}}, store::max_arrival, false) ||
-                              has_changed;
+                has_changed =
+                    covered.note_doubts(samples, store::max_arrival, false) || has_changed;
         }
         if (has_changed) save(key);
     }

@@ -57,9 +57,9 @@ class ReaderProgress {
         return processes_[key].readers[reader];
     }
     // The processes that pass the test were present in the last run, and are still not found. The
-    // next run must not take them for having the arrivals after `reached`.
+    // next run must not take them for having these samples.
     void note_unreached(EntityId writer,
-                        Arrival reached,
+                        const Covered::Unconfirmed& samples,
                         const std::function<bool(const DeliveryKey&)>& is_absent);
     // No reader of the replay writer has these samples, whenever it was present.
     void add_missing_for_all(EntityId writer, std::span<const ArrivalRange> ranges);

@@ -238,6 +238,10 @@ void Replay::on_delivery_report(const discovery::EndpointData& writer, SequenceN
 void Replay::on_committed(const store::Committed& committed, Now now) {
     progress_.note_arrivals(committed.last_arrival, now.mono);
     for (const store::Committed::Mark& mark : committed.marks) {
+        if (const ServedGroup* const group = context_.groups.find(mark.group);
+            group != nullptr && group->origin == ServedGroup::Origin::store &&
+            now.mono <= after(group->opened, Timing::unreachable))
+            note_unreached(*group, now.mono);
         if (written_.insert_or_assign(mark.group, true).second)
             next_probe_.set(mark.group, now.mono);
     }
@@ -275,11 +279,20 @@ void Replay::probe_readers(const ServedGroup& group, Now now) {
 }
 
 void Replay::note_unreached(const ServedGroup& group, MonoTime now) {
-    if (group.policy.is_cover() || now <= after(group.opened, Timing::unreachable)) return;
-    progress_.note_unreached(
-        group.replay.guid.entity,
-        progress_.arrival_at(group.opened),
-        [this](const DeliveryKey& key) { return deliveries_.find(key) == nullptr; });
+    if (group.policy.is_cover()) return;
+    const Arrival opened = progress_.arrival_at(group.opened);
+    Covered::Unconfirmed samples{{Guid{}, opened}};
+    // A reader that is not unreachable yet can lack only the samples of new writers.
+    if (now <= after(group.opened, Timing::unreachable)) {
+        samples.clear();
+        for (const auto& [guid, writer] : group.writers) {
+            if (writer.appeared != MonoTime::min() && writer.has_written)
+                samples.emplace(writer.source, opened);
+        }
+    }
+    progress_.note_unreached(group.replay.guid.entity, samples, [this](const DeliveryKey& key) {
+        return deliveries_.find(key) == nullptr;
+    });
 }
 
 void Replay::note_silent_writers(const ServedGroup& group, MonoTime now) {

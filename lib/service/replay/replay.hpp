@@ -92,6 +92,9 @@ class Replay {
     void probe_readers(const ServedGroup& group, Now now);
     // The group has new samples, which the readers that are not found since the start may lack.
     void note_unreached(const ServedGroup& group, MonoTime now);
+    // The lease of a remembered process has expired. Its readers may have had values from the
+    // writers that this run has not found either.
+    void note_cut_off_at_start(const GuidPrefix& process);
     // The group has new samples, from writers that may have been cut off a moment ago.
     void note_silent_writers(const ServedGroup& group, MonoTime now);
     void tick_probes(Now now);

@@ -152,6 +152,19 @@ void Replay::on_reader_lost(const discovery::ReaderLost& lost) {
     }
 }
 
+void Replay::note_cut_off_at_start(const GuidPrefix& process) {
+    if (progress_.writers_of(process).empty()) return;
+    for (const auto& [key, group] : context_.groups.all()) {
+        Covered::Unconfirmed sources;
+        for (const Guid& source : group->returning)
+            sources.emplace(source, store::max_arrival);
+        if (sources.empty() || group->policy.is_cover()) continue;
+        progress_.note_unreached(group->replay.guid.entity, sources, [&](const DeliveryKey& one) {
+            return one.process == process;
+        });
+    }
+}
+
 void Replay::on_participant_lost(const discovery::ParticipantLost& lost, Now now) {
     const bool has_expired = lost.reason == discovery::LossReason::lease_expired;
     reachability_.on_lost(lost.prefix, has_expired ? std::optional(lost.heard) : std::nullopt);
@@ -174,6 +187,7 @@ void Replay::on_participant_lost(const discovery::ParticipantLost& lost, Now now
     if (is_last) participant_.lose_process(lost.process);
     for (const DeliveryTable::Match& one : matches)
         deliveries_.find(one.key)->on_lease_expired(one.reader, lost.heard);
+    if (matches.empty()) note_cut_off_at_start(lost.process);
     progress_.on_participant_lost(lost.process, lost.prefix, lost.heard);
     if (!is_last) return;
     if (progress_.writers_of(lost.process).empty())

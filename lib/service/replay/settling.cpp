@@ -153,6 +153,9 @@ Covered::Unconfirmed Settling::unconfirmed(const ReaderScope& scope) const {
     if (silent_since_ != MonoTime::max()) note(Guid{}, scope.progress.arrival_at(silent_since_));
     // The daemon may go down before its probes show that the reader's link has failed.
     if (!scope.reader.location.is_on_this_machine()) note(scope.reader.data.guid, reached_);
+    // A reader that has returned may have the samples of its absence from their writers.
+    if (const Arrival left = scope.reader.request.left_at; left != store::max_arrival)
+        note(Guid{}, left);
     // An older outage of the reader is known by now.
     for (const auto& [source, heard] : ended_)
         note(source, scope.progress.arrival_at(scope.now - 2 * Timing::unreachable));
@@ -229,8 +232,11 @@ void Settling::on_matched(const ReaderScope& scope, const SourceWriter& writer) 
         unheard_.on_outage(scope.reader.appeared);
     }
     // The last run may have served the reader without regard to a remote writer, which it took for
-    // ended or had not discovered.
-    const bool is_back = was_served_earlier_ && served_ == MonoTime::min() &&
+    // ended or had not discovered. Crash cover also matches the reader anew whenever it hides its
+    // replay writer.
+    const bool may_be_news = scope.decider().has_windows() ||
+                             scope.now < after(writer.appeared, Timing::periodic_repair);
+    const bool is_back = was_served_earlier_ && may_be_news && served_ == MonoTime::min() &&
                          !writer.location.is_local && writer.appeared != MonoTime::min();
     if (is_back) served_ = scope.group.opened;
     if (scope.group.authors.contains(writer.source)) release_kept_back();
@@ -273,10 +279,24 @@ void Settling::on_answer(const Guid& writer, SequenceRange held, MonoTime now) {
     if (pairs_.contains(writer)) pairs_.at(writer).on_answer(held, now);
 }
 
+// A live writer's map outranks an ended writer's newer one, so an answer from before that end does
+// not count.
+void Settling::ask_survivors(const ReaderScope& scope) {
+    if (!scope.reader.rule.is_one_map || scope.reader.state != LateReader::State::waiting) return;
+    for (auto& [writer, pair] : pairs_) {
+        if (pair.has_ended() || pair.answer() != Pair::Answer::given || pair.held().empty())
+            continue;
+        pair.ask(scope.evidence(writer, pair), scope.now);
+        probes_.emplace_back(action::ProbeWriter{writer});
+    }
+}
+
 void Settling::on_end(const ReaderScope& scope, const EndedWriter& ended) {
     if (const auto pair = pairs_.find(ended.writer); pair != pairs_.end()) {
+        const bool is_news = !pair->second.has_ended();
         note_autodispose(scope, pair->second, ended.last_heard);
         pair->second.on_end(ended, doubts_);
+        if (is_news) ask_survivors(scope);
         if (ended.has_exited && scope.decider().has_windows()) last_exit_ = scope.now;
         if (ended.is_unheard) unheard_.on_unheard_end(ended.writer, ended.last_heard);
         if (is_beside_remote_reader(scope, pair->second))
@@ -414,8 +434,9 @@ void Settling::on_sent(const LateReader& sender,
     if (round.value_of(value).is_dispose) disposers_.insert(value.id.writer);
     if (order.sent.empty()) order.samples_taken = input.samples_taken;
     order.unknown_through = order.sent_through = store::max_arrival;
-    // A history is sent although the reader may have newer values already.
-    if (is_outdated || (!input.rule.drops_older() && input.reader.has_other_input))
+    // A history is sent although the reader may have newer values or a deferred operation already.
+    if (is_outdated || !sender.decision.deferred.empty() ||
+        (!input.rule.drops_older() && input.reader.has_other_input))
         order.samples_taken.reset();
     // Another writer's value can be newer although it arrived earlier, as before an autodispose.
     // So can the same writer's, in a log whose gap another daemon has filled.
@@ -510,8 +531,11 @@ void Settling::begin_search(const ReaderScope& scope, std::uint64_t samples_take
             scope.evidence(writer, pair).last_stamped > outage_until_)
             doubts_.lacks.erase(pair.traits.source);
     }
-    for (const auto& [source, lack] : std::exchange(doubts_.lacks, {}))
+    for (const auto& [source, lack] : doubts_.lacks)
         round_doubts_.add(source, lack, doubts_.reason);
+    // Samples that wait for an ownership ruling are not listed, and only a resend waits for them.
+    if (scope.reader.request.is_resend_only || scope.now >= scope.group.undecided_until)
+        doubts_.lacks.clear();
     Reordering& order = round_doubts_.order;
     if (scope.reader.request.spares_sibling && !round_doubts_.lacks.empty())
         assumption_ =
@@ -586,7 +610,8 @@ void Settling::step(const ReaderScope& scope) {
     for (auto& [writer, pair] : pairs_) {
         if (pair.is_assumed())
             assumption_ = "a short-lived writer may not have discovered the reader";
-        if (pair.answer() == Pair::Answer::given && !pair.has_ended() && unheard_.on_answer(writer))
+        if (pair.answer() == Pair::Answer::given && !pair.has_ended() &&
+            unheard_.on_answer(writer, pair.traits.source))
             release_kept_back();
         if (pair.traits.autodisposes && !pair.has_ended() && !autodisposing_.contains(writer))
             note_autodispose(scope, pair, scope.evidence(writer, pair).heard);

@@ -148,6 +148,7 @@ class Settling {
     void open_discovery_window(const ReaderScope& scope, const SourceWriter& writer);
     void ask_cut_off_writers(const ReaderScope& scope, const Outage& outage);
     void note_autodispose(const ReaderScope& scope, const Pair& pair, MonoTime heard);
+    void ask_survivors(const ReaderScope& scope);
     void release_kept_back();
     void monitor_link(const ReaderScope& scope);
     void check_backlogs(const ReaderScope& scope);

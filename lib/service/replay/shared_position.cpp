@@ -51,29 +51,39 @@ bool may_have_overheard_history(const LateReader& reader, const Siblings& reader
            });
 }
 
-MonoTime oldest_sibling_with_depth(const LateReader& reader, const Siblings& readers) {
-    MonoTime since = MonoTime::max();
-    for (const auto& [guid, sibling] : readers) {
-        const bool is_reached =
-            reader.request.is_resend_only || sibling.state != LateReader::State::done;
-        if (reader.shares_position() && sibling.wants_history() && is_reached)
-            since = std::min(since, sibling.overwritable_since());
-    }
-    return since;
+ArrivalSet reserved_for_siblings(const LateReader& reader) {
+    // Each range takes space in the record of the process's sequence numbers.
+    constexpr std::size_t most_ranges = 256;
+    if (!reader.shares_position() || reader.request.is_resend_only ||
+        reader.decision.owed.empty() || reader.decision.superseded.empty())
+        return {};
+    ArrivalSet all = reader.decision.superseded;
+    all.add(reader.decision.owed);
+    return all.ranges().size() <= most_ranges ? all : ArrivalSet{};
+}
+
+bool is_reached(const LateReader& sibling, const LateReader& reader) {
+    return &sibling != &reader && reader.shares_position() && sibling.wants_history() &&
+           (reader.request.is_resend_only || sibling.state != LateReader::State::done);
 }
 
 // A reader that is still catching up takes any DATA that arrives before its own GAP.
-bool may_overhear(const LateReader& sibling, const LateReader& reader) {
-    const bool is_as_new =
-        reader.appeared < after(sibling.appeared, Timing::unreachable) && &sibling != &reader;
-    return sibling.shares_position() &&
-           (sibling.state == LateReader::State::monitoring ||
-            (sibling.rule.drops_older() && (is_as_new || !reader.rule.drops_older())));
+bool may_overhear(const LateReader& sibling,
+                  const LateReader& reader,
+                  const rtps::ReplayWriter& writer) {
+    if (&sibling == &reader || !sibling.shares_position()) return false;
+    const auto status = writer.status(sibling.data.guid);
+    const bool is_catching_up = sibling.data.qos.reliability != ReliabilityKind::reliable ||
+                                (status && status->is_catching_up);
+    const bool wants_other_samples =
+        sibling.rule.drops_older() || sibling.state == LateReader::State::done;
+    return sibling.state == LateReader::State::monitoring ||
+           (wants_other_samples && is_catching_up);
 }
 
 bool must_join(const LateReader& sibling, const LateReader& reader, const Siblings& readers) {
     if (&sibling == &reader || !reader.shares_position() || reader.decision.owed.empty() ||
-        !sibling.wants_history() || !sibling.reason.empty())
+        !sibling.wants_history())
         return false;
     // In its first round, a reader that requests history has a position of its own. It loses that
     // by the empty HEARTBEAT that any other reader needs.

@@ -3,6 +3,7 @@
 // the number from them all. These rules say what that means for their rounds. Pure.
 #pragma once
 
+#include "rtps/replay_writer.hpp"
 #include "service/replay/late_reader.hpp"
 
 #include <map>
@@ -26,11 +27,18 @@ using Siblings = std::map<Guid, LateReader>;  // the readers of one delivery
 // Whether the new reader may have taken the smaller history of such a sibling for its own. It then
 // shares the position, and the sibling's GAP takes the rest of its history from it.
 [[nodiscard]] bool may_have_overheard_history(const LateReader& reader, const Siblings& readers);
-// Since when a sibling exists at which the reader's round can overwrite a value. A resend reaches
-// all siblings, and a first round those that are still catching up. max(): there is none.
-[[nodiscard]] MonoTime oldest_sibling_with_depth(const LateReader& reader, const Siblings& readers);
+// The arrivals to number together with the reader's own. A deeper sibling that is not discovered
+// yet then holds back what it overhears until it has the older samples. Empty: no more than its
+// own.
+[[nodiscard]] ArrivalSet reserved_for_siblings(const LateReader& reader);
+
+// Whether the reader's round can overwrite a value at the sibling. A resend reaches all siblings,
+// and a first round those that are still catching up.
+[[nodiscard]] bool is_reached(const LateReader& sibling, const LateReader& reader);
 // Whether the reader's round can reach the sibling without being that sibling's round too.
-[[nodiscard]] bool may_overhear(const LateReader& sibling, const LateReader& reader);
+[[nodiscard]] bool may_overhear(const LateReader& sibling,
+                                const LateReader& reader,
+                                const rtps::ReplayWriter& writer);
 // Whether `sibling` must also take the samples that are decided for `reader`, because a GAP would
 // skip them for both.
 [[nodiscard]] bool must_join(const LateReader& sibling,

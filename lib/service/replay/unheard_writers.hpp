@@ -30,9 +30,10 @@ class UnheardWriters {
         }
         if (unanswered_.size() > most_writers) unanswered_ = {{Guid{}, end}};
     }
-    // True: this is the writer's first answer since an outage.
-    bool on_answer(const Guid& writer) {
-        return unanswered_.erase(writer) + ended_.erase(writer) != 0;
+    // True: this is the writer's first answer since an outage. A reader's record may name the
+    // writer by its persistence GUID, `source`.
+    bool on_answer(const Guid& writer, const Guid& source) {
+        return unanswered_.erase(writer) + unanswered_.erase(source) + ended_.erase(writer) != 0;
     }
     // A writer on any host has ended before the daemon had caught up with it.
     void on_unheard_end(const Guid& writer, MonoTime last_heard) {

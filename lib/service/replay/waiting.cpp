@@ -10,7 +10,7 @@ constexpr MonoTime over = MonoTime::min();
 constexpr MonoTime open = MonoTime::max();
 
 // All there is to wait for, in the order in which it is named.
-std::array<Waiting, 13> reasons_to_wait(const Circumstances& reader) {
+std::array<Waiting, 14> reasons_to_wait(const Circumstances& reader) {
     const bool unknown = !reader.knows_us;
     return {{{Wait::type, reader.type_is_asked_for ? open : over},
              {Wait::agreement, unknown && reader.types_may_differ ? open : over},
@@ -24,6 +24,7 @@ std::array<Waiting, 13> reasons_to_wait(const Circumstances& reader) {
              {Wait::live_writers, reader.answers_until},
              {Wait::first_map, reader.first_map_until},
              {Wait::store, reader.history_ends ? over : open},
+             {Wait::new_writers, reader.new_writers_until},
              {Wait::link, reader.probe_until},
              {Wait::launch, reader.launch_until}}};
 }
@@ -38,7 +39,7 @@ Waiting must_wait(const Circumstances& reader, MonoTime now) {
 }
 
 std::string_view name(Wait wait) {
-    constexpr std::array<std::string_view, 15> names{
+    constexpr std::array<std::string_view, 16> names{
         "",
         "the daemon is requesting the topic's type description",
         "the reader's process has not yet confirmed that the types match",
@@ -53,7 +54,8 @@ std::string_view name(Wait wait) {
         "a process of the publisher's launch has not yet answered",
         "a live publisher has no map yet, so the stored one waits for up to 10 s",
         "the daemon is fetching samples from another daemon",
-        "the reader's process has not yet answered a probe of its link"};
+        "the reader's process has not yet answered a probe of its link",
+        "live writers may still be discovered"};
     return names.at(static_cast<std::size_t>(wait));
 }
 

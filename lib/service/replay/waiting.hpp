@@ -26,6 +26,7 @@ enum class Wait : std::uint8_t {
     first_map,          // a live publisher of a map has no value yet
     catch_up,           // the daemon is fetching samples from another one
     link,               // a reader on another host has not answered the round's probe
+    new_writers,        // a participant that has just appeared may still announce writers
 };
 
 [[nodiscard]] std::string_view name(Wait wait);
@@ -47,6 +48,7 @@ struct Circumstances {
     MonoTime first_map_until{MonoTime::min()};
     MonoTime catch_up_until{MonoTime::min()};
     MonoTime probe_until{MonoTime::min()};
+    MonoTime new_writers_until{MonoTime::min()};
 };
 struct Waiting {
     Wait reason{Wait::nothing};

@@ -63,6 +63,33 @@ TEST_CASE("the depth that keep takes over counts across restarts and reboots", "
     });
 }
 
+// Both subscribers share the sequence numbers, of which a GAP has skipped some for the first.
+TEST_CASE("a deeper subscriber gets the alarms that its process was spared before", "[history]") {
+    run_once([](Site& site) {
+        Host& robot = site.robot;
+        robot.start_daemon(alarms_rule("depth: 100"));
+        run_node(robot, {robot, Vendor::cyclone, "early"}, alarms(1, 2));
+        Node live(robot, Vendor::cyclone, "live");
+        live.latch("/alarms", "alarm3");
+        robot.await_stored("/alarms", "alarm3");
+        Node late(robot, Vendor::cyclone, "late");
+        late.latch("/alarms", "alarm4");
+        robot.await_stored("/alarms", "alarm4");
+        late.end(Fate::ended);
+        robot.await_live_writers("/alarms", 1);
+
+        Node viewer(robot, Vendor::cyclone, "viewer");
+        viewer.subscribe("/alarms", "depth=1");
+        viewer.await_value("/alarms", "alarm4");
+        expect(!viewer.has("/alarms", "alarm2"), "a subscriber of depth 1 gets no outdated alarm");
+        viewer.subscribe("/alarms", "depth=100");
+        viewer.await_value("/alarms", "alarm1");
+        viewer.await_value("/alarms", "alarm2");
+        await([&] { return viewer.received("/alarms").back() == "alarm4"; },
+              "the newest alarm comes last");
+    });
+}
+
 TEST_CASE("a restart replaces a log while its rule names scope node", "[history]") {
     for_each_vendor([](Site& site, Vendor vendor) {
         Host& robot = site.robot;

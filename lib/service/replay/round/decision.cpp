@@ -41,14 +41,14 @@ void add_repeat(const store::ListedSample& sample, const Round& round, Decision&
     ++decision.resent;
 }
 
-// An operation that corrects the daemon's own older value is a repeat, which no later miss stops.
+// An operation that corrects the daemon's own older value is also sent at once, as a repeat.
 void add_deferred(const store::ListedSample& sample, const Round& round, Decision& decision) {
     const RoundInput& input = round.input();
     decision.deferred.add(arrivals_of(sample));
     if (input.reader.doubts.order.sent.contains(
             input.rule.series_of(sample.instance, sample.id.writer)) &&
         needs_repeat(sample, round))
-        decision.repeats.add(arrivals_of(sample));
+        add_repeat(sample, round, decision);
 }
 
 void add_skipped(const store::ListedSample& sample,
@@ -60,11 +60,13 @@ void add_skipped(const store::ListedSample& sample,
         decision.unordered_after = std::min(decision.unordered_after, sample.arrival - 1);
     if (verdict == Verdict::withheld && input.share(sample.id.writer) == nullptr)
         decision.withheld.try_emplace(sample.id.writer, sample.arrival - 1);
-    if (verdict == Verdict::missed || (verdict == Verdict::foreign && round.is_doubted(sample))) {
+    if (verdict == Verdict::missed || verdict == Verdict::foreign) {
         const Lack first{sample.arrival - 1, sample.id.number};
         Lack& lack = decision.kept_back.try_emplace(sample.id.writer, first).first->second;
-        lack.through = std::max(lack.through, sample.id.number);
+        lack.through =
+            std::max(lack.through, SequenceNumber{sample.id.number.value + sample.run - 1});
     }
+    if (verdict == Verdict::superseded) decision.superseded.add(arrivals_of(sample));
     if (verdict == Verdict::deferred) add_deferred(sample, round, decision);
     if (verdict != Verdict::live_writer) return;
     const Guid& sender = *round.live_sender(sample);

@@ -19,7 +19,8 @@ struct Decision {
     ArrivalSet spans;    // `owed`, joined across the arrivals that are not in the group
     // By sender, what live writers are expected to send. The daemon sends it if one ends first.
     std::map<Guid, ArrivalSet> promised;
-    ArrivalSet deferred;  // see Verdict
+    ArrivalSet deferred;    // see Verdict
+    ArrivalSet superseded;  // likewise
     Arrival last_judged{0};
     std::array<std::uint64_t, verdict_count> counts{};  // by Verdict, for `explain`
     std::uint64_t resent{0};           // of `owed`, the samples that the reader may have

@@ -40,9 +40,11 @@ Verdict judge(const store::ListedSample& sample, const Round& round) {
     if (input.rule.is_for_daemon && sample.arrival <= writer.restarted_after)
         return Verdict::superseded;
 
-    // 3. Does a live writer send it? The daemon encodes another vendor's operation again.
+    // 3. Does a live writer send it? The daemon encodes another vendor's operation again, unless a
+    // later sample has replaced it.
     if (round.live_sender(sample) != nullptr) {
-        if (round.is_understood(sample) || may_overwrite_unstored(sample, round))
+        if (round.is_understood(sample) || round.is_replaced(sample) ||
+            round.has_misread_dispose(sample) || may_overwrite_unstored(sample, round))
             return Verdict::live_writer;
         if (!round.follows_dropped_value(sample)) return Verdict::deferred;
     }
@@ -72,9 +74,12 @@ bool may_overwrite_missed(const store::ListedSample& sample, const Round& round)
     const auto has_newest = [&](const Guid& source) {
         return round.is_evicted(source, sample.instance) && !round.outdates_evicted(sample, source);
     };
-    if (std::ranges::any_of(round.input().gaps.evictable, has_newest)) return true;
-    // A history may have values from before the gap, if its instance ends with one from after it.
+    // The reader of a log keeps all values, so only a dispose can harm it.
     const OrderingRule& rule = round.input().rule;
+    const bool overwrites =
+        rule.kind != OrderingRule::Kind::log || sample.lifecycle != Lifecycle::data;
+    if (overwrites && std::ranges::any_of(round.input().gaps.evictable, has_newest)) return true;
+    // A history may have values from before the gap, if its instance ends with one from after it.
     return std::ranges::any_of(round.input().gaps.missed, [&](const OrderedValue& missed) {
         const auto is_newer = [&](const OrderedValue& one) {
             return rule.outdates(one, missed) && !round.writer(one.id.writer).has_other_type;

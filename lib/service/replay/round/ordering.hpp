@@ -52,8 +52,9 @@ struct OrderingRule {
     bool by_source_timestamp{false};  // the reader's DESTINATION_ORDER
     // Another daemon orders copies itself, and needs the whole history of each writer.
     bool is_for_daemon{false};
+    bool spares_sibling{false};  // the samples also reach a reader of Kind::newest_only
 
-    [[nodiscard]] bool drops_older() const { return kind == Kind::newest_only; }
+    [[nodiscard]] bool drops_older() const { return kind == Kind::newest_only || spares_sibling; }
     // Both values are of one instance.
     [[nodiscard]] bool outdates(const OrderedValue& one, const OrderedValue& other) const;
     // Whether the reader ends in a wrong state if it gets `last` after `newest`.

@@ -22,15 +22,19 @@ class RepeatCheck {
     // the risk that a repeat may take of overwriting a value that the store lacks.
     [[nodiscard]] bool needs_repeat() const {
         if (!is_newest_value() || !may_be_sent() || is_safe_from_older_values()) return false;
-        if (round_.follows_chosen(sample_)) return true;
         const bool risks_missed = may_overwrite_missed(sample_, round_);
+        // In a log, the missed value has made the instance alive.
+        if (risks_missed && rule_.kind == OrderingRule::Kind::log && value_.is_dispose)
+            return false;
+        if (round_.follows_chosen(sample_)) return true;
         const bool risks_unheard = may_overwrite_unheard(sample_, round_);
         if (daemon_sent_older())
             return sample_.arrival <= order_.sent_through || !(risks_missed || risks_unheard);
         if (daemon_may_have_sent_older()) {
             // After a recent value of the daemon's, the reader has no unstored one left to lose.
             // Behind a failed link, the daemon's value is more likely the earlier of the two.
-            const bool is_unlikely = round_.input().gaps.is_behind_link || is_after_replay();
+            const bool is_unlikely =
+                round_.input().gaps.is_behind_link || !is_in_interrupted_check();
             return order_.replayed.contains(series_) ||
                    !(risks_missed || (risks_unheard && is_unlikely));
         }
@@ -49,7 +53,7 @@ class RepeatCheck {
 
     [[nodiscard]] bool is_newest_value() const {
         return round_.is_value(sample_) && !round_.input().gaps.has_unrecorded_writer &&
-               !round_.is_replaced(sample_);
+               !round_.is_replaced(sample_) && !round_.has_misread_dispose(sample_);
     }
 
     // A value that the daemon would not serve is restored only to a reader that may have had it.
@@ -92,12 +96,12 @@ class RepeatCheck {
                instance_has([](const OrderedValue& one) { return one.is_dispose; });
     }
 
-    // The daemon has sent the sample itself, or it arrived when the reader had acknowledged all of
-    // the daemon's.
-    [[nodiscard]] bool is_after_replay() const {
-        return (sample_.arrival > order_.unknown_through ||
-                round_.input().reader.acknowledged.contains(sample_.arrival)) &&
-               !order_.is_overtaken(sample_);
+    // Whether a restart has prevented the sample's order check: it arrived before the reader had
+    // acknowledged all of the daemon's samples, and is none of those.
+    [[nodiscard]] bool is_in_interrupted_check() const {
+        return order_.unknown_after < sample_.arrival &&
+               sample_.arrival <= order_.unknown_through &&
+               !round_.input().reader.acknowledged.contains(sample_.arrival);
     }
 
     // Where timestamps and arrivals disagree, the order among writers is left to the reader.

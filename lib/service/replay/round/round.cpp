@@ -24,7 +24,8 @@ void Round::survey(std::span<const store::ListedSample> page, bool is_own) {
     // A history's reader gets older values too, so values are compared only for these reasons.
     const bool compares = drops_older || input_.repeats_at_once || !input_.reader.doubts.empty() ||
                           input_.gaps.has_lost_values() || input_.gaps.unheard_after != 0 ||
-                          input_.has_contested_disposes() || has_heard_rivals_;
+                          input_.has_contested_disposes() || has_heard_rivals_ ||
+                          input_.has_misread_writer();
     for (const store::ListedSample& sample : page) {
         count_stored(sample, is_own);
         if (is_own && input_.is_requested && is_value(sample)) contested_.survey(sample, input_);
@@ -49,8 +50,12 @@ void Round::count_stored(const store::ListedSample& sample, bool is_own) {
     const WriterShare* const share = input_.share(source);
     if (share != nullptr && share->held.contains(sample.id.number) && !has_moved)
         ++stored_of_held_[source];
-    if (share != nullptr && !share->operations_understood && sample.lifecycle == Lifecycle::data)
+    if (share == nullptr || share->operations_understood) return;
+    if (sample.lifecycle == Lifecycle::data) {
         last_values_[{source, sample.instance}] = sample.id.number;
+    } else if (is_value(sample)) {
+        misread_disposes_.note(sample.instance, value_of(sample));
+    }
 }
 
 // Whether the sample outdates older values wherever they are in the replay. Any other sample is
@@ -63,7 +68,11 @@ bool Round::may_precede_replay(const store::ListedSample& sample) const {
     if (live_sender(sample) != nullptr) return is_understood(sample);
     // A writer drops an unregistered instance only when all its readers have acknowledged that.
     const WriterShare* const share = input_.share(sample.id.writer);
-    if (share != nullptr && share->history.contains(sample.id.number) &&
+    // A writer without a history sends what any other reader has not acknowledged.
+    if (share != nullptr &&
+        (share->history.contains(sample.id.number) ||
+         (share->history.empty() && !input_.is_requested &&
+          sample.id.number == share->held.last)) &&
         sample.lifecycle == Lifecycle::data)
         return true;
     // A live writer's history may also hold a value that the store has discarded.
@@ -177,6 +186,11 @@ bool Round::follows_dropped_value(const store::ListedSample& operation) const {
     return value->second < history.first ||
            (held_.contains(source) &&
             held_.at(source).has_dropped(history, operation.instance, value->second));
+}
+
+bool Round::has_misread_dispose(const store::ListedSample& value) const {
+    return misread_disposes_.outdates(
+        input_.rule, value.instance, value_of(value), store::max_arrival);
 }
 
 bool Round::is_doubted(const store::ListedSample& sample) const {

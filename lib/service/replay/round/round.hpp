@@ -31,6 +31,7 @@ class Round {
     void end_search() {
         held_.clear();
         last_values_.clear();
+        misread_disposes_ = {};
         chosen_.clear();
     }
 
@@ -68,6 +69,8 @@ class Round {
     // Whether the operation follows a value that its live writer has dropped. That writer then
     // sends no value that could undo the operation.
     [[nodiscard]] bool follows_dropped_value(const store::ListedSample& operation) const;
+    // Whether a live writer has disposed the value by an operation that the reader misreads.
+    [[nodiscard]] bool has_misread_dispose(const store::ListedSample& value) const;
     // Whether the end of its writer has disposed the value's instance, which must stay disposed.
     [[nodiscard]] bool is_write_dispose(const store::ListedSample& sample) const;
     // Whether the round knows a newer value of the sample's instance.
@@ -116,6 +119,7 @@ class Round {
     std::map<std::pair<Guid, std::uint64_t>, Arrival> autodisposed_values_;
     // By source and instance, the last value of the writers whose operations the reader misreads.
     std::map<std::pair<Guid, std::uint64_t>, SequenceNumber> last_values_;
+    NewestValues misread_disposes_;  // of those writers
 
     // From the second pass, the last value of each series; see follows_chosen().
     std::map<std::uint64_t, OrderedValue> chosen_;

@@ -54,15 +54,20 @@ bool RoundInput::has_contested_disposes() const {
            });
 }
 
+bool RoundInput::has_misread_writer() const {
+    return std::ranges::any_of(shares,
+                               [](const auto& one) { return !one.second.operations_understood; });
+}
+
 bool RoundInput::needs_survey() const {
     if ((repeats_at_once && !shares.empty()) || !reader.doubts.order.empty() ||
         !sparse_writers.empty() || !moved.empty() || gaps.has_lost_values() ||
         gaps.unheard_after != 0 || has_contested_disposes() || !reader.contested.empty() ||
         reader.contestable_through != 0 || has_heard_rivals())
         return true;
-    const auto is_misread = [](const auto& share) { return !share.second.operations_understood; };
-    return rule.drops_older() && (writers.size() > 1 || reader.has_other_input || rule.is_one_map ||
-                                  std::ranges::any_of(shares, is_misread));
+    return has_misread_writer() ||
+           (rule.drops_older() &&
+            (writers.size() > 1 || reader.has_other_input || rule.is_one_map));
 }
 
 bool RoundInput::judges_runs_alike(ArrivalRange span) const {

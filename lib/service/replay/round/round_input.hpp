@@ -25,12 +25,13 @@ struct ReaderHistory {
     // By source: the samples after this arrival were withheld from the reader, and are served now.
     std::map<Guid, Arrival> released{};
     Doubts doubts{};  // which this round resolves
-    // The later arrivals are from an outage in which a writer beside the reader has ended unseen.
+    // The later arrivals are from the reader's absence, during or after which a writer has ended
+    // unseen.
     Arrival left_at{store::max_arrival};
     // The reader may have samples from their writers, another group or an earlier round.
     bool has_other_input{false};
     std::map<Guid, Receipt> receipts{};  // by source
-    SourceNumbers held{};                // by its own request, the reader needs none of these
+    SourceNumbers held{};                // by its request or by Covered::left_to_writers
     // See ContestedValues: those of the last round, and up to which arrival to look for new ones.
     ArrivalSet contested{};
     Arrival contestable_through{0};
@@ -151,6 +152,8 @@ struct RoundInput {
     [[nodiscard]] bool has_heard_rivals() const;
     // Whether another writer's value can keep alive an instance that a writer's end disposes.
     [[nodiscard]] bool has_contested_disposes() const;
+    // Whether the reader misreads the operations of a live writer.
+    [[nodiscard]] bool has_misread_writer() const;
     // Whether a verdict can depend on other samples, which Round::survey() must then see first.
     [[nodiscard]] bool needs_survey() const;
     // Whether all samples of a run (store::ListedSample::run) within `span` get the same verdict.
