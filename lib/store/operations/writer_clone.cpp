@@ -150,6 +150,7 @@ WriterCopied copy_writer(const WriterCloneParts& store,
     store.writers_.resume({command.qos ? 1U : 0U, command.to, source, qos}, 0, unanswered);
     answer.is_complete = true;
     if (!index) return answer;
+    store.groups_[command.to]->live_writers[source].replaced = from.writers[*index].replaced;
 
     // A move that a crash has interrupted is done again.
     const SourceWriter* known = find_writer(*store.groups_[command.to], source);

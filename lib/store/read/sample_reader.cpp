@@ -48,6 +48,19 @@ bool ends_lasting_value(const SegmentTable& segments,
     });
 }
 
+// See SamplesListed::overwritten.
+std::map<Guid, ReplacedInstances> replaced_instances(const Group& group) {
+    std::map<Guid, ReplacedInstances> instances;
+    for (const SourceWriter& writer : group.writers) {
+        if (writer.in_use && !writer.replaced.empty())
+            instances.emplace(writer.guid, writer.replaced);
+    }
+    for (const auto& [guid, writer] : group.live_writers) {
+        if (!writer.replaced.empty()) instances[guid].add(writer.replaced);
+    }
+    return instances;
+}
+
 // The length of the run that begins with the entry at `first`, whose description is `listed`.
 std::uint32_t run_from(const StoreContext& store,
                        const Group& group,
@@ -163,9 +176,8 @@ SamplesListed SampleReader::list(const ListSamples& command) {
     SamplesListed answer{command.ticket, command.group, {}, false, arrivals_.next() - 1};
     if (!groups_.contains(command.group)) return answer;
     Group& group = *groups_[command.group];
+    answer.overwritten = replaced_instances(group);
     for (const SourceWriter& writer : group.writers) {
-        if (writer.in_use && !writer.replaced.empty())
-            answer.overwritten.emplace(writer.guid, writer.replaced);
         if (command.lists_numbers && writer.in_use && !writer.known.ranges().empty())
             answer.numbers.ranges.emplace(writer.guid, writer.known.ranges());
     }

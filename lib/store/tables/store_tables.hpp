@@ -124,6 +124,7 @@ struct SourceWriter {
 struct LiveWriter {
     std::optional<WriterQos> qos;  // for that SourceWriter to begin with
     bool is_matched{false};        // the service reads the writer itself, not only a relay
+    ReplacedInstances replaced{};  // in the group from which the writer has moved
 };
 
 // What has changed in a group without a file saying so yet: done by one Chore, in this order.
