@@ -152,7 +152,9 @@ class ReaderJudge {
         if (!sample.is_write_dispose || topic_.keys == 0 || is_history) return false;
         for (std::size_t other = 0; other < model_.scenario.operations.size(); ++other) {
             if (model_.instance_of(other) == model_.instance_of(sample.operation) &&
-                model_.disposes(other) && model_.written(other) <= sample.at &&
+                (model_.disposes(other) || (model_.is_autodisposed(other) != Answer::no &&
+                                            model_.record_of_writer(other).life.to <= sample.at)) &&
+                model_.written(other) <= sample.at &&
                 (other > sample.operation || model_.have_crossed(other, sample.operation)))
                 return true;
         }
