@@ -194,6 +194,7 @@ TEST_CASE("robot days: rare situations of crash cover beyond the usual seeds", "
         {"a publisher writes and crashes before the end of an outage is noticed", 771839043},
         {"a subscriber meets the publisher, and its lease expires before its round", 269349269},
         {"a replay writer that is hidden after a repeat must not repeat again", 905771081},
+        {"a first frame is late on a slow link, and a tool then replaces it", 142270987},
     }));
     INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);
     const Plan plan = generate_day_with_launches(seed);

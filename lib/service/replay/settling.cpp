@@ -699,8 +699,12 @@ void Settling::check_backlogs(const ReaderScope& scope) {
              std::ranges::none_of(scope.facts.frames_of(source), was_sent)))
             return true;
         // The backlog seems to have followed the daemon's values, and so may any that the store
-        // lacks.
-        if (known.last_stamped > after(served_, clock_tolerance)) replayed_.clear();
+        // lacks. Crash cover does not record all writers, and so risks no repeat unless the clock
+        // is ahead.
+        if (known.last_stamped > after(served_, clock_tolerance)) {
+            if (!scope.decider().has_windows() && known.last_stamped <= scope.now) return true;
+            replayed_.clear();
+        }
         // The last order check has seen the earlier arrivals.
         const Arrival checked = scope.progress.arrival_at(served_);
         doubts_.order.add_overtaken(source, checked);
