@@ -73,6 +73,17 @@ bool Model::expires(std::size_t operation) const {
     return false;
 }
 
+bool Model::is_unregistered_later(std::size_t operation) const {
+    const std::vector<Operation>& all = scenario.operations;
+    return std::any_of(all.begin() + static_cast<std::ptrdiff_t>(operation),
+                       all.end(),
+                       [&](const Operation& later) {
+                           return later.change == Change::unregister &&
+                                  later.key == all[operation].key &&
+                                  later.writer == all[operation].writer;
+                       });
+}
+
 bool Model::is_in_view(const Endpoint& endpoint, Period period) const {
     return scenario.network != Network::lossy && is_connected(endpoint, period);
 }

@@ -70,6 +70,8 @@ class Model {
     [[nodiscard]] bool is_kept(std::size_t operation) const;
     // Whether the operation's lifespan ends before the scenario does, or that of a later dispose.
     [[nodiscard]] bool expires(std::size_t operation) const;
+    // Whether the operation's writer unregisters its instance, then or later.
+    [[nodiscard]] bool is_unregistered_later(std::size_t operation) const;
     // Whether the operation passes OWNERSHIP.
     [[nodiscard]] Answer is_of_owner(std::size_t operation) const;
     // Whether the operation came between two outages of the daemon, while another EXCLUSIVE writer

@@ -317,18 +317,7 @@ class ReaderJudge {
         };
         if (takes_history())
             return std::ranges::any_of(model_.holders_of(operation), ends_beside_reader);
-        return writer.life.to > record_.started && is_unregistered_later(operation);
-    }
-
-    [[nodiscard]] bool is_unregistered_later(std::size_t operation) const {
-        const std::vector<Operation>& all = model_.scenario.operations;
-        return std::any_of(all.begin() + static_cast<std::ptrdiff_t>(operation),
-                           all.end(),
-                           [&](const Operation& later) {
-                               return later.change == Change::unregister &&
-                                      later.key == all[operation].key &&
-                                      later.writer == all[operation].writer;
-                           });
+        return writer.life.to > record_.started && model_.is_unregistered_later(operation);
     }
 
     [[nodiscard]] bool is_sent_directly(std::size_t operation) const {
@@ -406,7 +395,7 @@ class ReaderJudge {
             if (older.at < noticed && may_be_delayed(older)) cause = Cause::in_flight;
             if (older.at < model_.written(newer) + 2 * model_.scenario.link_delay)
                 cause = Cause::in_flight;
-            if (is_unregistered_later(newer)) cause = Cause::unregistered_unseen;
+            if (model_.is_unregistered_later(newer)) cause = Cause::unregistered_unseen;
             if (announces_log()) cause = Cause::log_behind_live;
             if (noticed == never && (is_new_to_daemon(newer) || topic_.depth == keep_all ||
                                      ends_in_discovery_unheard(newer)))

@@ -244,6 +244,7 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"an old backlog arrives after the copy of a newer command", 905660341},
         {"a publisher answers and crashes, and one with a newer map ends in the same round",
          905708924},
+        {"a confined node outlives a confined tool of the other vendor", 2228226},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

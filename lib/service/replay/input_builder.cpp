@@ -49,12 +49,12 @@ void add_unheard(const ReaderScope& scope, RoundInput& input) {
     if (!until) return;
     input.reader.left_at = reader.request.left_at;
     input.gaps.unheard_after = std::max(scope.progress.arrival_at(*until), input.backlog.last);
-    // A writer that has not answered since the outage may have replaced its own part.
+    // A writer that has not answered since the outage may have replaced its own values.
     const auto& unanswered = reader.settling.unheard().unanswered();
     for (auto& [source, state] : input.writers) {
-        if (input.rule.is_per_writer &&
-            (unanswered.contains(source) || unanswered.contains(state.endpoint)))
-            state.ended_unseen = until;
+        if (!unanswered.contains(source) && !unanswered.contains(state.endpoint)) continue;
+        state.ended_unseen = until;
+        state.was_beside_reader = true;
     }
 }
 

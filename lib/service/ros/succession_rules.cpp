@@ -151,7 +151,8 @@ bool reaches_readers_of(const Publisher& one, const Publisher& other) {
     if (one.origin != Publisher::Origin::discovered) return false;
     if (here.is_in_container && there.is_in_container) return may_have_moved(other, one);
     return discovery::is_same_place(here, there) ||
-           (here.is_local && there.is_local && !here.is_confined && here.scope == there.scope);
+           (here.is_local && there.is_local && (!here.is_confined || there.is_confined) &&
+            here.scope == there.scope);
 }
 
 bool wrote_after(const PublisherLife& one, const PublisherLife& other) {

@@ -19,6 +19,8 @@ constexpr Duration time_to_send = 50ms;
 constexpr Duration time_to_rediscover = 4s;
 // A late subscriber gets a due value within this time, which includes any packaged `hold`.
 constexpr Duration time_to_serve = 4s;
+// A daemon takes over its host's subscribers when the other daemon has been silent for this long.
+constexpr Duration time_to_fail_over = 800ms;
 // An ended node's map waits this long for the first map of a live publisher.
 constexpr Duration time_for_first_map = 10s;
 // A daemon waits 30 ms for the multicast of a confined process before it talks to that process.
@@ -181,7 +183,7 @@ class DayRules {
 
     // When a value that is due must have reached the subscriber.
     [[nodiscard]] Duration deadline(const EndpointLife& subscriber) const {
-        const Period wait{subscriber.life.from, subscriber.life.from + time_to_serve};
+        const Period wait{subscriber.life.from, discovered(subscriber) + time_to_serve};
         const bool awaits_map =
             std::ranges::any_of(timeline_.publishers, [&](const EndpointLife& other) {
                 return other.topic == subscriber.topic && is_map(other.topic) &&
@@ -343,6 +345,18 @@ class DayRules {
         return plan_.has_daemon[0] && plan_.has_daemon[1] &&
                (std::ranges::any_of(timeline_.link_down, begins_then) ||
                 std::ranges::any_of(timeline_.daemon_down[other_host], begins_then));
+    }
+
+    // When the daemon that serves the subscriber has discovered it. If an outage ends too soon for
+    // a failover, the other host's daemon needs the subscriber's next periodic announcement.
+    [[nodiscard]] Duration discovered(const EndpointLife& subscriber) const {
+        const Duration start = subscriber.life.from;
+        if (!is_kept_ || !plan_.has_daemon[0] || !plan_.has_daemon[1]) return start;
+        for (const Period& outage : timeline_.link_down) {
+            if (outage.contains({start, start}) && outage.to < start + time_to_fail_over)
+                return outage.to + time_to_rediscover;
+        }
+        return start;
     }
 
     [[nodiscard]] static bool could_discover(const EndpointLife& subscriber,

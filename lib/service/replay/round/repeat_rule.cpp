@@ -72,8 +72,9 @@ class RepeatCheck {
         if (rule_.by_source_timestamp && has_sender && !sample_.is_left && !may_be_rejected())
             return true;
         if (share == nullptr) return false;
-        return value_.id.number > share->fence ||
-               (share->outranks_daemon && round_.live_sender(sample_) != nullptr);
+        const bool follows_replay =
+            value_.id.number > share->fence && !round_.follows_chosen(sample_);
+        return follows_replay || (share->outranks_daemon && round_.live_sender(sample_) != nullptr);
     }
 
     [[nodiscard]] bool may_be_rejected() const {
