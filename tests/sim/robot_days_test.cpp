@@ -245,6 +245,8 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"a publisher answers and crashes, and one with a newer map ends in the same round",
          905708924},
         {"a confined node outlives a confined tool of the other vendor", 2228226},
+        {"the publishers of a map return from an outage one by one, the newest last", 783917559},
+        {"a crashed publisher's frame waits for a fetch while a subscriber starts", 783918070},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);
@@ -286,6 +288,31 @@ TEST_CASE("robot days: a repeated transform outdates a delayed one after a resta
     const Trace with = play_with_daemons(plan, keeping_config());
     REQUIRE(with.received.at(0).size() == 1);
     CHECK(with.received.at(0).at(0).message.value == newest);
+}
+
+TEST_CASE("robot days: an outage does not replace a remote map by one that it has outlived",
+          "[days]") {
+    Plan plan;
+    const std::size_t server = plan.start({"map_server", vendor::eclipse, {1}});
+    const std::size_t other = plan.start({"slam", vendor::eprosima, {1}});
+    const std::size_t confined =
+        plan.start({"editor", vendor::eprosima, {0, Confinement::localhost_only}});
+    for (const std::size_t node : {server, other, confined}) {
+        const std::size_t publisher = plan.advertise(node, "/map");
+        plan.wait(1s);
+        plan.publish(publisher);
+    }
+    plan.wait(1s);
+    plan.add(Action::exit, confined);
+    plan.wait(1s);
+    plan.subscribe(plan.start({"viewer", vendor::eprosima, {0}}), "/map", {true, 100});
+    plan.wait(150ms);
+    plan.add(Action::drop_link);
+    plan.wait(30s);
+    const Trace with = play_with_daemons(plan, keeping_config());
+    REQUIRE_FALSE(with.received.at(0).empty());
+    for (const Reception& one : with.received.at(0))
+        CHECK(one.message.value != 2);
 }
 
 TEST_CASE("robot days: a day repeats exactly, also beside daemons that serve nothing", "[days]") {

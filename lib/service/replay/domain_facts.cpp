@@ -9,6 +9,7 @@
 #include "service/ros/succession.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
+#include "service/rules/topic_kind.hpp"
 
 #include <algorithm>
 
@@ -94,6 +95,38 @@ bool was_live_with(const PublisherLife& life, const LateReader& reader) {
     return life.publisher.origin == Publisher::Origin::discovered &&
            (life.publisher.is_live() || reader.entry == LateReader::Entry::returned ||
             life.ended > since);
+}
+
+// The store keeps an outlived publisher's map if the survivor does not reach all of its readers.
+// A reader that has met the survivor must not fall back on that map.
+bool is_outlived(const PublisherLife& life,
+                 std::span<const PublisherLife* const> others,
+                 const LateReader& reader) {
+    return life.publisher.end == Publisher::End::exit &&
+           life.publisher.origin == Publisher::Origin::discovered &&
+           std::ranges::any_of(others, [&](const PublisherLife* other) {
+               return other != &life && other->answer_order > life.end_order &&
+                      was_live_with(*other, reader) &&
+                      discovery::could_discover(other->publisher.location, reader.location);
+           });
+}
+
+// After an outage a host's publishers return one by one, and a live one's map outranks the others'.
+MonoTime map_publishers_until(const SourceTable& sources, const ServedGroup& group) {
+    MonoTime until = MonoTime::min();
+    for (const auto& [guid, writer] : group.writers) {
+        if (writer.location.is_on_this_machine() ||
+            sources.life_of(writer.source).ended == MonoTime::min())
+            continue;
+        const auto is_lost_with_it = [&](const Guid& source) {
+            const Publisher& other = sources.of(source);
+            return other.end == Publisher::End::crash &&
+                   discovery::have_same_host(other.location, writer.location);
+        };
+        if (std::ranges::any_of(group.authors, is_lost_with_it))
+            until = std::max(until, after(writer.appeared, Timing::periodic_repair));
+    }
+    return until;
 }
 
 // For a writer that has ended unseen: when it was last heard, or else the end of the downtime.
@@ -396,6 +429,7 @@ MonoTime DomainFacts::returning_until(const ServedGroup& group) const {
     // A publisher with a newer value may have started while the daemon was down.
     if (newest_value_wins(group) && group.origin == ServedGroup::Origin::store)
         until = after(started_, group.policy.is_cover() ? timeout : Timing::endpoint_discovery);
+    if (is_kept_map(group)) until = std::max(until, map_publishers_until(from_.publishers, group));
     for (const Guid& source : group.returning) {
         const Guid writer = group.awaited_as(source, from_.publishers.of(source).endpoint);
         const auto* owner = from_.writers.participants().find(writer.prefix);
@@ -495,6 +529,8 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
 
     // What may the reader have from the writer itself?
     result.is_heard = was_live_with(life, reader);
+    result.is_outlived = reader.rule.is_one_map &&
+                         is_outlived(life, from_.publishers.lives_on(group.meta.key), reader);
     // The program is back, but its run from before the daemon's start has ended unseen.
     if (life.absent_endpoint != Guid{} && reader.was_served_before() &&
         decider_for(group, reader).has_windows())

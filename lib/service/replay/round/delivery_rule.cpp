@@ -55,7 +55,8 @@ Verdict judge(const store::ListedSample& sample, const Round& round) {
     if (is_only_observed(sample, round)) return Verdict::observed;
 
     // 5. Could the sample overwrite a newer value (rule H2), stored or not?
-    if (round.is_outdated(sample) || (writer.has_successor && !writer.is_live))
+    if (round.is_outdated(sample) || (writer.has_successor && !writer.is_live) ||
+        writer.is_outlived)
         return Verdict::superseded;
     if (input.gaps.has_unrecorded_writer) return Verdict::unrecorded;
     return may_overwrite_unstored(sample, round) ? Verdict::missed : Verdict::owed;

@@ -262,7 +262,8 @@ bool Round::outdates_evicted(const store::ListedSample& sample, const Guid& sour
 // --- the order of values
 
 bool Round::is_value(const store::ListedSample& sample) const {
-    return !writer(sample.id.writer).is_foreign && !sample.is_expired &&
+    const WriterState& state = writer(sample.id.writer);
+    return !state.is_foreign && !state.is_outlived && !sample.is_expired &&
            sample.lifecycle != Lifecycle::unregister;
 }
 

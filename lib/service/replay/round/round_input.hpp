@@ -54,7 +54,8 @@ struct WriterState {
     WriterClock clock{WriterClock::unknown};
     bool is_observed{false};    // see rules/observed_groups.hpp
     bool has_successor{false};  // the writer's node has restarted, and has published again
-    bool is_heard{false};       // writer and reader existed at the same time
+    bool is_outlived{false};  // the reader has the map of a publisher that has outlived the writer
+    bool is_heard{false};     // writer and reader existed at the same time
     // Set: the writer ended during an outage, and may have written unrecorded until this time.
     std::optional<MonoTime> ended_unseen{};
     bool was_beside_reader{false};  // in that outage, writer and reader were behind the same link
