@@ -244,7 +244,13 @@ void WriterTable::attach(ServedGroup& group, SourceWriter& writer, Now now) {
 const discovery::EndpointData* WriterTable::on_resumed(const store::WriterResumed& resumed,
                                                        Now now) {
     const auto asked = resuming_.extract(resumed.ticket);
-    if (!asked) return nullptr;
+    if (!asked) {
+        // The writer has ended meanwhile, and may have restarted its numbers just before.
+        const store::KnownWriter& stored = resumed.writer;
+        if (stored.restarted_after > sources_.of(stored.source_writer).restarted_after)
+            sources_.on_restarted(stored.source_writer, stored.restarted_after);
+        return nullptr;
+    }
     ServedGroup& group = *context_.groups.of_writer(asked.mapped());
     SourceWriter& writer = group.writers.at(asked.mapped());
     writer.last_unregister = std::max(writer.last_unregister, resumed.writer.last_unregister);

@@ -44,7 +44,8 @@ void add_unheard(const ReaderScope& scope, RoundInput& input) {
     // just afterwards are no newer.
     if (link_returned != MonoTime::min()) {
         until = std::max(until, std::optional(after(link_returned, Timing::periodic_repair)));
-        input.gaps.is_behind_link = true;
+        // Otherwise the outage is the daemon's downtime, which has ended with the reader's match.
+        input.gaps.is_behind_link = reader.was_cut_off || link_returned > reader.appeared;
     }
     if (!until) return;
     input.reader.left_at = reader.request.left_at;

@@ -66,7 +66,11 @@ GroupStatus status_of(const StoreContext& store,
 }  // namespace
 
 KnownWriter describe(const SegmentTable& segments, const SourceWriter& writer) {
-    return {writer.guid, segments.last_durable(writer), writer.retired, writer.last_unregister};
+    return {.source_writer = writer.guid,
+            .last_safe = segments.last_durable(writer),
+            .retired = writer.retired,
+            .last_unregister = writer.last_unregister,
+            .restarted_after = writer.restarted_after};
 }
 
 OpenedGroup describe(const StoreContext& store, const Group& group) {
@@ -79,7 +83,6 @@ OpenedGroup describe(const StoreContext& store, const Group& group) {
         const SourceWriter& writer = group.writers[place];
         if (!writer.in_use || segments.is_leaving(writer)) continue;
         opened.writers.push_back(describe(segments, writer));
-        opened.writers.back().restarted_after = writer.restarted_after;
         if (const auto& value = newest[place].value)
             opened.writers.back().newest_value = value->arrival;
     }
