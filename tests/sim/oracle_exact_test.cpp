@@ -100,4 +100,22 @@ TEST_CASE("beside a VOLATILE sibling, a history itself ends with the newest valu
         55.447 r1 starts keep_all process=r0)") == "0 1 2");
 }
 
+TEST_CASE("a standby's sample moves behind a later owner's, which keeps its claim at a restart") {
+    CHECK(replayed(R"(
+        topic keep_all exclusive
+        world two_hosts seed=550166563
+        30.180 daemon stops
+        30.468 w0 starts fast_dds transient strength=21
+        30.855 w0 writes 0
+        72.246 daemon starts
+        72.620 w1 starts cyclone transient strength=43
+        72.830 w1 writes 0
+        80 daemon crashes
+        80.1 daemon starts
+        90 w0 writes 0
+        91 w0 exits
+        92 w1 exits
+        100 r0 starts keep_all)") == "0 1");
+}
+
 }  // namespace oracle_exact_test

@@ -102,8 +102,7 @@ bool was_live_with(const PublisherLife& life, const LateReader& reader) {
 bool is_outlived(const PublisherLife& life,
                  std::span<const PublisherLife* const> others,
                  const LateReader& reader) {
-    return life.publisher.end == Publisher::End::exit &&
-           life.publisher.origin == Publisher::Origin::discovered &&
+    return !life.publisher.is_live() && life.publisher.origin == Publisher::Origin::discovered &&
            std::ranges::any_of(others, [&](const PublisherLife* other) {
                return other != &life && other->answer_order > life.end_order &&
                       was_live_with(*other, reader) &&

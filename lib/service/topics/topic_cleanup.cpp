@@ -17,11 +17,13 @@ namespace durability::service {
 
 namespace {
 
-// A writer behind a failed link may return without the samples that were acknowledged. Only the
-// sequence numbers in its group show then that these were not missed.
+// A writer behind a failed link, or one with a database, may return without some samples that were
+// acknowledged. Only the sequence numbers in its group show then that these were not missed, and
+// that the others are not new.
 bool awaits_writer(const ServedGroup& group, const SourceTable& sources) {
     return std::ranges::any_of(group.authors, [&](const Guid& source) {
         const Publisher& publisher = sources.of(source);
+        if (publisher.endpoint != Guid{}) return true;
         return publisher.end == Publisher::End::crash && !publisher.location.is_on_this_machine() &&
                !sources.is_fastdds(source) &&
                discovery::forgets_acknowledged(vendor::eclipse, group.meta.key.durability);

@@ -83,10 +83,11 @@ void Ownership::drop_claims(const InstanceKey& instance,
 }
 
 void Ownership::drop_stronger(const InstanceKey& instance,
-                              const Guid& owner,
+                              const Claim& owner,
                               const StrengthOf& strength_of) {
-    drop_claims(instance,
-                [&](const Claim& claim) { return outranks(claim.writer, owner, strength_of); });
+    drop_claims(instance, [&](const Claim& claim) {
+        return claim.written <= owner.written && outranks(claim.writer, owner.writer, strength_of);
+    });
 }
 
 void Ownership::unregister(const InstanceKey& instance, const Guid& writer) {

@@ -30,9 +30,9 @@ class Ownership {
                                     Duration deadline,
                                     const StrengthOf& strength_of) const;
     void add(const InstanceKey& instance, const Claim& claim);
-    // A sample of `owner` was accepted, so all stronger claims had lapsed.
+    // The sample of `owner` was accepted, so all stronger claims until then had lapsed.
     void drop_stronger(const InstanceKey& instance,
-                       const Guid& owner,
+                       const Claim& owner,
                        const StrengthOf& strength_of);
     void unregister(const InstanceKey& instance, const Guid& writer);
     void drop_writers(const std::function<bool(const Guid&)>& is_gone);

@@ -83,6 +83,28 @@ bool Arbiter::keeps_last(const Candidate& sample) const {
            ContractHistory::keep_last;
 }
 
+// A moved sample keeps its place in a log, before the samples that were received later.
+bool Arbiter::is_moved_to_log(const Candidate& sample) const {
+    return sample.moved != WallTime{} && !keeps_last(sample);
+}
+
+// Whether the sample was written before the first stored one of each writer that may outrank it.
+bool Arbiter::precedes_owners(const Candidate& sample) const {
+    const auto strength_of = strengths(sample);
+    const std::int64_t own = strength_of(group_.writers[sample.writer].guid);
+    return std::ranges::all_of(group_.histories, [&](const auto& history) {
+        const SampleIndex& index = history->index;
+        const SampleIndex::Instance* const instance = retained_instance(index, sample.key);
+        if (instance == nullptr) return true;
+        for (auto at = instance->oldest; at != SampleIndex::none; at = index.at(at).next) {
+            const WriterIndex writer = logs_[index.at(at).log]->writer;
+            if (writer != sample.writer && strength_of(group_.writers[writer].guid) >= own)
+                return sample.entry->source_timestamp < index.at(at).source_timestamp;
+        }
+        return true;
+    });
+}
+
 // A later sample of the same writer and instance came first, by another path.
 bool Arbiter::is_overtaken(const Candidate& sample) const {
     const SourceWriter& writer = group_.writers[sample.writer];
@@ -160,8 +182,7 @@ bool Arbiter::is_outdated(const Candidate& sample) const {
     const bool may_be_late =
         (sample.clock_error != infinite_duration || !sample.rivals.empty()) && keeps_last(sample);
     if (!sample.from_daemon && !is_by_source(group_) && !may_be_late) return false;
-    // A moved sample keeps its place in a log, before the samples that were received later.
-    if (sample.moved != WallTime{} && !keeps_last(sample)) return false;
+    if (is_moved_to_log(sample)) return false;
     for (const auto& history : group_.histories) {
         const SampleIndex& index = history->index;
         const SampleIndex::Instance* const instance = retained_instance(index, sample.key);
@@ -214,7 +235,8 @@ Ruling Arbiter::rule(const Candidate& sample) const {
                                   to_duration(group_.meta.qos.deadline),
                                   strengths(sample));
     if (standing == Ownership::Standing::undecided) return Ruling::defer;
-    return standing == Ownership::Standing::owner ? Ruling::accept : lost;
+    if (standing == Ownership::Standing::owner) return Ruling::accept;
+    return is_moved_to_log(sample) && precedes_owners(sample) ? Ruling::accept : lost;
 }
 
 void Arbiter::record(const Candidate& sample, Ruling ruling) {
@@ -223,9 +245,10 @@ void Arbiter::record(const Candidate& sample, Ruling ruling) {
     const InstanceKey instance = claimed_instance(sample);
     if (is_unregister(sample.entry->flags)) return group_.ownership.unregister(instance, writer);
     if (sample.from_daemon && !group_.live_writers.contains(writer)) return;
-    group_.ownership.add(instance, {writer, claimed_at(group_, sample)});
+    const Ownership::Claim claim{writer, claimed_at(group_, sample)};
+    group_.ownership.add(instance, claim);
     if (ruling == Ruling::accept)
-        group_.ownership.drop_stronger(instance, writer, strengths(sample));
+        group_.ownership.drop_stronger(instance, claim, strengths(sample));
 }
 
 // Such a sample was accepted without a ruling, so it says nothing about stronger claims.

@@ -66,6 +66,8 @@ class Arbiter {
     }
     [[nodiscard]] Ownership::StrengthOf strengths(const Candidate& sample) const;
     [[nodiscard]] bool wins_in_any_order(const Candidate& sample) const;
+    [[nodiscard]] bool is_moved_to_log(const Candidate& sample) const;
+    [[nodiscard]] bool precedes_owners(const Candidate& sample) const;
     [[nodiscard]] bool is_overtaken(const Candidate& sample) const;
     [[nodiscard]] bool has_older_value(const Candidate& sample) const;
     [[nodiscard]] bool is_outdated(const Candidate& sample) const;

@@ -19,6 +19,8 @@ constexpr Duration time_to_send = 50ms;
 constexpr Duration time_to_rediscover = 4s;
 // A late subscriber gets a due value within this time, which includes any packaged `hold`.
 constexpr Duration time_to_serve = 4s;
+// A daemon probes a topic's subscribers within this time of each message.
+constexpr Duration time_to_probe = 800ms;
 // A daemon takes over its host's subscribers when the other daemon has been silent for this long.
 constexpr Duration time_to_fail_over = 800ms;
 // An ended node's map waits this long for the first map of a live publisher.
@@ -376,6 +378,14 @@ class DayRules {
                                    [&](const Period& outage) { return outage.contains(period); });
     }
 
+    // The link is down at that time, or fails before the daemon's next probe of the subscriber.
+    [[nodiscard]] bool is_cut_off_soon(const EndpointLife& subscriber,
+                                       const EndpointLife& publisher,
+                                       Duration time) const {
+        return subscriber.node.placement.host != publisher.node.placement.host &&
+               any_overlaps(timeline_.link_down, {time, time + time_to_probe});
+    }
+
     // The subscriber started while the daemon was down, and the publisher ended soon after that.
     [[nodiscard]] bool met_unobserved(const EndpointLife& subscriber,
                                       const EndpointLife& publisher) const {
@@ -469,7 +479,7 @@ class DayRules {
             if (!concern_the_same(extra, message)) continue;
             // The publisher's own copy can still be on its way when the daemon's copy arrives.
             if (message.value == extra.value && (other < index || !received[other].daemon)) {
-                if (!is_kept_ && !is_cut_off(subscriber, publisher, {written, written}) &&
+                if (!is_kept_ && !is_cut_off_soon(subscriber, publisher, written) &&
                     !met_unobserved(subscriber, publisher) &&
                     !is_unclassified(subscriber, publisher.life.to))
                     return Fault::duplicate;
