@@ -12,7 +12,6 @@
 #include "model/group.hpp"
 #include "model/publisher.hpp"
 #include "service/core/coherent_sets.hpp"
-#include "service/core/expiring_samples.hpp"
 #include "service/core/first_samples.hpp"
 #include "service/core/missed_samples.hpp"
 #include "service/core/relayed_samples.hpp"
@@ -152,7 +151,6 @@ struct ServedGroup {
     std::uint64_t samples_taken{0};  // in this run
     // No stored sample has a later source timestamp. For those of earlier runs it is an estimate.
     WallTime last_written{WallTime::min()};
-    ExpiringSamples expiring;
     // Without a key: the source of the last value, and when that was written at the earliest.
     std::pair<Guid, MonoTime> last_value{{}, MonoTime::min()};
     bool has_data{false};  // a writer has shown that it has samples, stored or not

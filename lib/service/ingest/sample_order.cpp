@@ -188,9 +188,6 @@ SampleOrder::Rank SampleOrder::rank(ServedGroup& group,
     if (order.clock_error == infinite_duration && sample.number > source.stored_through)
         check_order(group, source, written, now);
     group.last_written = std::max(group.last_written, written);
-    if (const Duration lifespan = to_duration(source.data.qos.lifespan);
-        lifespan != infinite_duration)
-        group.expiring.note(written, lifespan, now);
     return order;
 }
 

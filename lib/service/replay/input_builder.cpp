@@ -62,13 +62,10 @@ void add_unheard(const ReaderScope& scope, RoundInput& input) {
 // The writers of the group's stored samples.
 void add_writers(const ReaderScope& scope, const ServedGroup& group, RoundInput& input) {
     const LateReader& reader = scope.reader;
-    // The store judges LIFESPAN a little later, when it lists the samples.
-    const WallTime expired = group.expiring.last_expired(after(scope.now, Timing::unreachable));
     for (const Guid& source : group.authors) {
         if (&group != &scope.group && scope.group.authors.contains(source))
             input.moved.insert(source);
         WriterState state = scope.facts.writer_state(group, source, reader);
-        state.group_expired = expired;
         if (state.last_heard != MonoTime::min())
             state.live_through = scope.progress.arrival_at(state.last_heard);
         if (state.is_heard) {

@@ -525,7 +525,8 @@ bool Settling::has_empty_writer(const ReaderScope& scope) const {
 void Settling::begin_search(const ReaderScope& scope, std::uint64_t samples_taken) {
     invariant(scope.reader.state == LateReader::State::waiting,
               "a round's doubts do not change once its search has begun");
-    const bool is_first_round = !scope.reader.has_decided && !scope.reader.was_served_before();
+    const bool stands_in = scope.decider().has_windows() && !scope.reader.has_decided &&
+                           !scope.reader.was_served_before();
     for (const auto& [writer, pair] : pairs_) {
         // Crash cover resends nothing of a writer that may have written after the link had
         // returned.
@@ -533,7 +534,7 @@ void Settling::begin_search(const ReaderScope& scope, std::uint64_t samples_take
             scope.evidence(writer, pair).last_stamped > outage_until_)
             doubts_.lacks.erase(pair.traits.source);
         // A silent writer's last samples may have reached the store only after the reader's match.
-        if (is_first_round && pair.is_active() && pair.answer() == Pair::Answer::none)
+        if (stands_in && pair.is_active() && pair.answer() == Pair::Answer::none)
             doubts_.add(pair.traits.source, {pair.window().after}, resend_after_short_life);
     }
     for (const auto& [source, lack] : doubts_.lacks)

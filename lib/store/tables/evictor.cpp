@@ -132,8 +132,15 @@ void Evictor::evict_if(Group& group, const std::function<bool(const SampleIndex:
     for (const auto& history : group.histories) {
         SampleIndex& index = history->index;
         const auto is_evicted = [&](const SampleIndex::Entry& entry) {
-            return goes(entry) || (!ended.empty() && entry.instance != SampleIndex::none &&
-                                   ended.contains(index.instance(entry.instance).key));
+            if (goes(entry)) return true;
+            if (ended.empty() || entry.instance == SampleIndex::none) return false;
+            const InstanceKey& key = index.instance(entry.instance).key;
+            if (!ended.contains(key)) return false;
+            // A live writer still holds the value that another one's dispose takes along.
+            if (holds_value(entry.flags))
+                group.writers[segments_[entry.log].writer].replaced.add(
+                    instance_number(group.meta.key.keyed, key), entry.source_timestamp);
+            return true;
         };
         index.remove_if(is_evicted, pending_);
     }

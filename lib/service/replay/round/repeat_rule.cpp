@@ -98,11 +98,15 @@ class RepeatCheck {
     }
 
     // Whether a restart has prevented the sample's order check: it arrived before the reader had
-    // acknowledged all of the daemon's samples, and is none of those.
+    // acknowledged all of the daemon's samples, and is not the last of those in its instance.
     [[nodiscard]] bool is_in_interrupted_check() const {
+        const auto has_arrived_later = [this](const OrderedValue& one) {
+            return one.order.received > value_.order.received;
+        };
         return order_.unknown_after < sample_.arrival &&
                sample_.arrival <= order_.unknown_through &&
-               !round_.input().reader.acknowledged.contains(sample_.arrival);
+               (!round_.input().reader.acknowledged.contains(sample_.arrival) ||
+                instance_has(has_arrived_later));
     }
 
     // Where timestamps and arrivals disagree, the order among writers is left to the reader.

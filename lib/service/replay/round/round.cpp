@@ -250,8 +250,7 @@ bool Round::outdates_evicted(const store::ListedSample& sample, const Guid& sour
     const WriterState& evicted = writer(source);
     WallTime written = evicted.group_written;
     if (const auto named = overwritten_.find(source); named != overwritten_.end())
-        written = std::min(written,
-                           std::max(named->second.written(sample.instance), evicted.group_expired));
+        written = std::min(written, named->second.written(sample.instance));
     const auto is_later = [&](const OrderedValue& one) {
         return writer(one.id.writer).group == evicted.group ||
                to_wall_time(one.order.written) > written;

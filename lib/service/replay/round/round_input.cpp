@@ -30,6 +30,9 @@ ArrivalRange RoundInput::range() const {
         span = span_of(span, {last + 1, store::max_arrival});
     for (const auto& [source, lack] : reader.doubts.lacks)
         span = span_of(span, {lack.after + 1, store::max_arrival});
+    // The newest value, with which the round ends, may have arrived after the reader's match.
+    if (repeats_at_once && !shares.empty() && span.first <= span.last)
+        span.last = store::max_arrival;
     const Reordering& order = reader.doubts.order;
     if (order.empty()) return span;
     return span_of(span, {order.is_only_sent() ? order.first_sent : 0, store::max_arrival});

@@ -44,7 +44,6 @@ struct ReaderHistory {
 struct WriterState {
     GroupHandle group{0};
     WallTime group_written{};          // see ServedGroup::last_written
-    WallTime group_expired{};          // see ExpiringSamples::last_expired()
     bool is_live{false};               // false also for a writer that does not answer probes
     bool is_copy{false};               // the samples came from a router or another daemon
     bool is_foreign{false};            // the reader could not have discovered the writer
