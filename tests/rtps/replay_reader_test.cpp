@@ -235,7 +235,10 @@ TEST_CASE("a sample of a few fragments goes out in two parts of one datagram") {
     replay.serve_reads();
     replay.run(0s);
     const Sent sent = replay.sent();
-    CHECK(sent.datagrams.size() == 1);
+    // The last two HEARTBEATs, of which the first is empty, begin a datagram of their own.
+    REQUIRE(sent.datagrams.size() == 2);
+    CHECK(sent.datagrams[0].size() > 3'000);
+    CHECK(sent.order == "HFFHH");
     REQUIRE(sent.data_frags.size() == 2);
     CHECK(sent.data_frags[0].count == 2);
     CHECK(sent.data_frags[1].first == FragmentNumber{3});

@@ -117,10 +117,11 @@ MonoTime map_publishers_until(const SourceTable& sources, const ServedGroup& gro
         if (writer.location.is_on_this_machine() ||
             sources.life_of(writer.source).ended == MonoTime::min())
             continue;
+        const discovery::Location& host = writer.location;
         const auto is_lost_with_it = [&](const Guid& source) {
             const Publisher& other = sources.of(source);
             return other.end == Publisher::End::crash &&
-                   discovery::have_same_host(other.location, writer.location);
+                   discovery::have_same_host(other.location, host);
         };
         if (std::ranges::any_of(group.authors, is_lost_with_it))
             until = std::max(until, after(writer.appeared, Timing::periodic_repair));
