@@ -13,6 +13,16 @@ HistoryOrder::Rank HistoryOrder::rank_of(Arrival arrival) const {
     return copy == ranks_.end() ? Rank{arrival, 0, arrival} : copy->second;
 }
 
+HistoryOrder HistoryOrder::with_last(std::span<const ArrivalRange> last) const {
+    HistoryOrder order;
+    order.ranks_ = ranks_;
+    for (const ArrivalRange& range : last) {
+        for (Arrival arrival = range.first; arrival <= range.last; ++arrival)
+            order.ranks_[arrival] = last_rank(arrival);
+    }
+    return order;
+}
+
 std::vector<ArrivalRange> HistoryOrder::sorted(std::span<const ArrivalRange> ranges) const {
     if (ranks_.empty()) return {ranges.begin(), ranges.end()};
     std::vector<Rank> copies;

@@ -10,6 +10,7 @@
 
 #include <compare>
 #include <cstddef>
+#include <limits>
 #include <map>
 #include <span>
 #include <vector>
@@ -44,6 +45,12 @@ class HistoryOrder {
         friend auto operator<=>(const Rank&, const Rank&) = default;
     };
     [[nodiscard]] Rank rank_of(Arrival arrival) const;
+    // The rank of a sample that one replay sends after all others.
+    [[nodiscard]] static Rank last_rank(Arrival arrival) {
+        return {std::numeric_limits<Arrival>::max() - 1, 0, arrival};
+    }
+    // The order for sorted() in which these samples have that rank.
+    [[nodiscard]] HistoryOrder with_last(std::span<const ArrivalRange> last) const;
     // Splits and reorders ascending ranges, so that the ranks of their samples ascend.
     [[nodiscard]] std::vector<ArrivalRange> sorted(std::span<const ArrivalRange> ranges) const;
 

@@ -94,7 +94,7 @@ class DuplicateJudge {
     // the daemon has had the values out of order.
     [[nodiscard]] bool may_be_repeat(const Sample& copy) const {
         const std::size_t value = copy.operation;
-        bool has_other_sender = model_.is_followed_by_older(value) || is_left_behind_older(value);
+        bool has_other_sender = model_.is_followed_by_older(value);
         for (std::size_t other = 0; other < model_.scenario.operations.size(); ++other) {
             if (!matches(model_.writer_of(other), reader_) || model_.written(other) > copy.at)
                 continue;
@@ -103,15 +103,6 @@ class DuplicateJudge {
                                model_.is_autodisposed(other) != Answer::no;
         }
         return has_other_sender;
-    }
-
-    // BY_SOURCE_TIMESTAMP protects a value from an older one only until its writer unregisters it.
-    [[nodiscard]] bool is_left_behind_older(std::size_t value) const {
-        bool has_crossed = false;
-        for (std::size_t older = 0; older < value; ++older)
-            has_crossed = has_crossed || (model_.instance_of(older) == model_.instance_of(value) &&
-                                          model_.have_crossed(older, value));
-        return has_crossed && model_.is_unregistered_later(value);
     }
 
     // Whether values with a LIFESPAN have pushed the value out of the depth by then.

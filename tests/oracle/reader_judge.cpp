@@ -55,7 +55,7 @@ class ReaderJudge {
         std::optional<Sample> direct;     // the last that it accepted from a writer itself
         std::optional<Sample> overwrite;  // the first older one that it accepted after `direct`
         std::set<std::size_t> owners;     // the writers that have the instance registered here
-        std::set<std::size_t> outranked;  // the operations from the daemon that lost to an owner
+        std::set<std::size_t> outranked;  // the operations that lost to an owner
     };
 
     void add(Flaw flaw, Cause cause, std::size_t operation) {
@@ -228,12 +228,16 @@ class ReaderJudge {
         if (!topic_.is_exclusive || record_.disposed) return true;
         const bool is_direct = sample.sender == Sender::writer;
         const int strength = is_direct ? model_.writer_of(sample.operation).strength : 0;
-        const bool passes = std::ranges::none_of(state.owners, [&](std::size_t owner) {
+        bool passes = true;
+        for (const std::size_t owner : state.owners) {
             const WriterRecord& record = model_.outcome.writers[owner];
-            return model_.scenario.writers[owner].strength > strength &&
-                   sample.at < record.life.to + (record.has_crashed ? owner_lease : Time{});
-        });
-        if (!passes && !is_direct) state.outranked.insert(sample.operation);
+            if (model_.scenario.writers[owner].strength <= strength ||
+                sample.at >= record.life.to + (record.has_crashed ? owner_lease : Time{}))
+                continue;
+            passes = false;
+            // An owner that stays would also outrank the daemon's copy of a writer's own sample.
+            if (!is_direct || record.life.to == never) state.outranked.insert(sample.operation);
+        }
         if (!is_direct) return passes;
         // A writer that has started with a database sends the samples of its earlier runs.
         std::size_t sender = 0;
@@ -363,6 +367,20 @@ class ReaderJudge {
                may_have_missed_newer(newer);
     }
 
+    // The missed value was written between the daemon's older value and the repeat that this needs.
+    // Nothing tells the daemon whether the reader has got it, and without it the repeat is due.
+    [[nodiscard]] bool is_written_before_repeat(const Sample& repeat, std::size_t missed) const {
+        const Time repair = 2 * delivery_time + 4 * model_.scenario.link_delay;
+        bool had_value = false;
+        return std::ranges::any_of(record_.samples, [&](const Sample& one) {
+            had_value = had_value || (one.sender == Sender::writer && rank(one) == rank(repeat));
+            return had_value && one.sender == Sender::daemon && rank(one) < rank(repeat) &&
+                   model_.instance_of(one.operation) == model_.instance_of(missed) &&
+                   one.at < model_.written(missed) + model_.scenario.link_delay &&
+                   repeat.at < one.at + repair;
+        });
+    }
+
     void judge_harm(const State& state) {
         if (!state.direct || rank(*state.last) >= rank(*state.direct)) return;
         const std::size_t newer = state.direct->operation;
@@ -395,6 +413,7 @@ class ReaderJudge {
             if (older.at < noticed && may_be_delayed(older)) cause = Cause::in_flight;
             if (older.at < model_.written(newer) + 2 * model_.scenario.link_delay)
                 cause = Cause::in_flight;
+            if (is_written_before_repeat(older, newer)) cause = Cause::in_flight;
             if (model_.is_unregistered_later(newer)) cause = Cause::unregistered_unseen;
             if (announces_log()) cause = Cause::log_behind_live;
             if (noticed == never && (is_new_to_daemon(newer) || topic_.depth == keep_all ||

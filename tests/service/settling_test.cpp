@@ -49,7 +49,7 @@ struct Bench : test::ServiceContext {
     void end_writer() { settling.on_end(scope(), {&group, source_id, source_id, now.mono}); }
     RoundInput search() {
         settling.begin_search(scope(), 0);
-        return build_round_input(scope(), {}, 0);
+        return build_round_input(scope(), {}, 0, {});
     }
 };
 

@@ -42,6 +42,8 @@ EndedWriter describe_end(ServedGroup& group,
     if (status) ended.first_held = first_held(writer, *status);
     ended.relies_on_service = discovery::relies_on_service(writer.data);
     ended.is_unheard = !has_all_samples(writer, status);
+    ended.is_empty = status && status->heartbeat_seen &&
+                     std::max(status->announced_last, status->received) == SequenceNumber{};
     return ended;
 }
 

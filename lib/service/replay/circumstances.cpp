@@ -50,17 +50,21 @@ bool may_send_outdated(const ReaderScope& scope) {
     });
 }
 
-// Whether a writer on another host is live and has written, or the daemon has missed its value.
+// For a confined reader: whether a writer on another host has written, or may have.
 bool has_remote_value(const ReaderScope& scope) {
     const auto is_missed = [](const MissedSamples::Entry& entry) {
         return !entry.location.is_local;
     };
+    const auto is_unheard = [&](const auto& entry) {
+        return !entry.second.location.is_local &&
+               scope.facts.evidence(entry.first, scope.reader, scope.now).is_unheard;
+    };
     return std::ranges::any_of(scope.competing_groups(), [&](const ServedGroup* group) {
         const auto is_remote = [&](const Guid& source) {
-            return (group->has_writer_of(source) || group->returning.contains(source)) &&
-                   scope.facts.writer_state(*group, source, scope.reader).host != 0;
+            return scope.facts.writer_state(*group, source, scope.reader).is_foreign;
         };
         return std::ranges::any_of(group->missed.all(), is_missed) ||
+               std::ranges::any_of(group->writers, is_unheard) ||
                std::ranges::any_of(group->authors, is_remote);
     });
 }
@@ -102,7 +106,8 @@ MonoTime known_writers_until(const ReaderScope& scope) {
             std::max(until, after(std::max(reader.present_since, reader.created_before), search));
     // An autodisposing writer that is only behind the reader's link must not be taken for ended.
     if (!reader.settling.autodisposing().empty()) until = std::max(until, reader.link_settles);
-    // A reader seems confined until its next multicast, and may have a remote writer's value.
+    // A reader seems confined until its next multicast, and may have a remote writer's value, from
+    // that writer or from another daemon.
     if (reader.precedes_daemon && reader.location.is_confined && has_remote_value(scope))
         until = std::max(until, after(reader.present_since, Timing::periodic_repair));
     return until;

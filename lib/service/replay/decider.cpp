@@ -69,6 +69,23 @@ std::vector<Guid> evictable_sources(const ReaderScope& scope) {
     return sources;
 }
 
+// Adds the value that stands for the missed samples, if the reader may have them.
+void add_missed(const ReaderScope& scope,
+                const MissedSamples::Entry& missed,
+                std::vector<OrderedValue>& values) {
+    const auto& [last, noticed, location] = missed;
+    const LateReader& reader = scope.reader;
+    if (!discovery::could_discover(location, reader.location) ||
+        reader.overwritable_since() > noticed.mono || supplements_log(scope))
+        return;
+    // A sample that arrives soon after may be another writer's backlog, so only its timestamp can
+    // make it the newer.
+    const MonoTime settled = after(noticed.mono, Timing::periodic_repair);
+    const Arrival rank =
+        scope.now < settled ? store::max_arrival : scope.progress.arrival_at(settled) + 1;
+    values.push_back({last, {rank, to_timestamp(noticed.wall), WriterClock::local}});
+}
+
 class DurabilityDecider final : public Decider {
     OrderingRule ordering(const ServedGroup& group, const LateReader& reader) const override {
         OrderingRule rule = ordering_by_qos(group, reader.data);
@@ -162,20 +179,28 @@ const Decider& ReaderScope::decider() const {
 }
 
 std::vector<OrderedValue> missed_values(const ReaderScope& scope) {
-    const LateReader& reader = scope.reader;
     std::vector<OrderedValue> values;
-    if (supplements_log(scope)) return values;
-    const MonoTime since = reader.overwritable_since();
     for (const ServedGroup* group : scope.competing_groups()) {
-        for (const auto& [last, noticed, location] : group->missed.all()) {
-            if (!discovery::could_discover(location, reader.location) || since > noticed.mono)
+        for (const MissedSamples::Entry& missed : group->missed.all())
+            add_missed(scope, missed, values);
+    }
+    return values;
+}
+
+std::vector<OrderedValue> unreceived_values(const ReaderScope& scope, WallTime now) {
+    std::vector<OrderedValue> values;
+    if (!scope.decider().has_windows()) return values;
+    const std::map<Guid, Pair>& pairs = scope.reader.settling.pairs();
+    for (const ServedGroup* group : scope.competing_groups()) {
+        for (const auto& [guid, writer] : group->writers) {
+            const auto pair = pairs.find(guid);
+            if (pair == pairs.end() || pair->second.answer() != Pair::Answer::none) continue;
+            const WriterEvidence known = scope.evidence(guid, pair->second);
+            if (known.unreceived.value == 0 || known.heard == MonoTime::min() ||
+                group->is_outranked(writer))
                 continue;
-            // A sample that arrives soon after may be another writer's backlog, so only its
-            // timestamp can make it the newer.
-            const MonoTime settled = after(noticed.mono, Timing::periodic_repair);
-            const Arrival rank =
-                scope.now < settled ? store::max_arrival : scope.progress.arrival_at(settled) + 1;
-            values.push_back({last, {rank, to_timestamp(noticed.wall), WriterClock::local}});
+            const Now heard{known.heard, now - (scope.now - known.heard)};
+            add_missed(scope, {{writer.source, known.unreceived}, heard, writer.location}, values);
         }
     }
     return values;

@@ -62,6 +62,9 @@ class Decider {
 [[nodiscard]] bool supplements_log(const ReaderScope& scope);
 // The samples that the daemon could not get, and that the reader may have from their writers.
 [[nodiscard]] std::vector<OrderedValue> missed_values(const ReaderScope& scope);
+// Likewise for those that silent writers have announced. The end of such a writer makes them
+// missed.
+[[nodiscard]] std::vector<OrderedValue> unreceived_values(const ReaderScope& scope, WallTime now);
 // Whether rule H2 holds for the group: for whole samples, or on tf_static for frames.
 [[nodiscard]] bool newest_value_wins(const ServedGroup& group);
 [[nodiscard]] bool goes_by_frames(const ServedGroup& group);

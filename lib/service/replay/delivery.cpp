@@ -257,7 +257,15 @@ void Delivery::update_reader(const LateReader& announced, MonoTime now) {
             reader.settling.on_unconfined(source, is_new_in_reach);
         }
     }
-    reader.location = announced.location;
+    const bool was_confined = std::exchange(reader.location, announced.location).is_confined;
+    // The round that waits has not asked the writers on other hosts.
+    if (was_confined && !reader.location.is_confined && reader.state == State::waiting) {
+        for (const ServedGroup* group : facts_.competing_groups(group_, reader)) {
+            for (const auto& [guid, writer] : group->writers) {
+                if (!writer.location.is_local) meet(reader, writer, now);
+            }
+        }
+    }
     reader.only_on_request = announced.only_on_request;
     // A daemon that restarts within its lease has missed at most the samples of that time.
     if (announced.is_daemon() && reader.wants_history() &&
@@ -414,11 +422,14 @@ void Delivery::begin_waiting(LateReader& reader, MonoTime now) {
     }
 }
 
+void Delivery::meet(LateReader& reader, const SourceWriter& writer, MonoTime now) {
+    reader.settling.on_matched(scope(reader, now), writer);
+    if (reader.state == State::waiting) reader.settling.ask(scope(reader, now), writer);
+}
+
 void Delivery::on_writer_found(const SourceWriter& writer, MonoTime now) {
     for (auto& [guid, reader] : readers_) {
-        if (!reader.wants_history()) continue;
-        reader.settling.on_matched(scope(reader, now), writer);
-        if (reader.state == State::waiting) reader.settling.ask(scope(reader, now), writer);
+        if (reader.wants_history()) meet(reader, writer, now);
     }
 }
 

@@ -125,6 +125,7 @@ class Delivery {
     void await_predecessor(LateReader& reader, MonoTime now) const;
     // Keeps in the reader's record what the next run has to resolve. True: the record has changed.
     bool record_doubts(const LateReader& reader, MonoTime now);
+    void meet(LateReader& reader, const SourceWriter& writer, MonoTime now);
     void begin_waiting(LateReader& reader, MonoTime now);
 
     // Whether the round that was just decided may leave the reader without some of its history.
@@ -140,7 +141,7 @@ class Delivery {
                                          MonoTime now);
     [[nodiscard]] MonoTime start_ready(Now now);
     void note_sibling_gaps(LateReader& reader, MonoTime now) const;
-    void start_deciding(LateReader& reader, MonoTime now);
+    void start_deciding(LateReader& reader, Now now);
     void continue_search(Now now);
     void end_deciding(LateReader& reader, Now now);
     void share_with_siblings(const LateReader& reader);

@@ -120,6 +120,7 @@ struct TakeParticipant {  // from the daemon that has precedence
 // The rest are calls of the rtps::ReplayWriter.
 struct Prepare {
     std::vector<rtps::ReplayShare> shares;
+    ArrivalSet last{};        // see Decision::last
     std::uint64_t ticket{0};  // for the records of the numbers and of the readers' progress
 };
 struct Begin {

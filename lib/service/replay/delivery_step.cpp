@@ -292,7 +292,7 @@ MonoTime Delivery::start_ready(Now now) {
         return std::min(due, sibling_timeout);
     search_.emplace(group_);
     for (LateReader* reader : ready)
-        start_deciding(*reader, now.mono);
+        start_deciding(*reader, now);
     continue_search(now);
     // A round without a search may have ended already.
     return search_ ? due : now.mono;
@@ -311,7 +311,7 @@ void Delivery::note_sibling_gaps(LateReader& reader, MonoTime now) const {
     }
 }
 
-void Delivery::start_deciding(LateReader& reader, MonoTime now) {
+void Delivery::start_deciding(LateReader& reader, Now now) {
     Covered& progress = progress_.of(key_, reader.data.guid);
     progress.begin();
     if (reader.asked && reader.asked->phase == RequestProgress::Phase::open) {
@@ -328,11 +328,12 @@ void Delivery::start_deciding(LateReader& reader, MonoTime now) {
         (reader.request.is_resend_only || repeats_before_outage(reader) ||
          (reader.shares_position() && readers_.size() > 1)) &&
         reader.needs_repeats() && !reader.rule.drops_older();
-    note_sibling_gaps(reader, now);
+    note_sibling_gaps(reader, now.mono);
     const std::uint64_t samples_taken = context_.groups.samples_taken(group_.meta.key.topic);
-    const ReaderScope around = scope(reader, now);
+    const ReaderScope around = scope(reader, now.mono);
     reader.settling.begin_search(around, samples_taken);
-    reader.round = Round(build_round_input(around, progress, samples_taken), reader.round.newest());
+    reader.round =
+        Round(build_round_input(around, progress, samples_taken, now.wall), reader.round.newest());
     search_->add(around);
 
     const RoundInput& input = reader.round.input();
@@ -383,7 +384,7 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
         const Event event =
             order_unverified(reader,
                              to_string(*decision.unverified),
-                             "a reader may have had a newer value during an outage");
+                             "a reader may have had a newer value that the daemon has missed");
         context_.report(event, reader.data.topic, now);
     } else if (decision.has_history && wants_newest(group_, reader) &&
                facts_.expects_writers(reader, reader.waiting_since - Timing::unreachable)) {
@@ -422,13 +423,14 @@ void Delivery::share_with_siblings(const LateReader& reader) {
             progress_.of(key_, guid).begin();
             sibling.request.is_resend_only = true;
             sibling.round = reader.round;
-            decision.spans = decision.repeats = {};
+            decision.spans = decision.repeats = decision.last = {};
             enter(sibling, State::decided, resend_to_sibling);
         }
         const ArrivalSet added = reader.decision.owed.without(decision.owed);
         if (added.empty()) continue;
         decision.owed.add(added);
         decision.spans.add(added);
+        decision.last.add(reader.decision.last);
         decision.unordered_after =
             std::min(decision.unordered_after, reader.decision.unordered_after);
         sibling.may_get_dispose = sibling.may_get_dispose || reader.may_get_dispose;
@@ -447,6 +449,7 @@ void Delivery::give_numbers() {
         share.reader = reader->data.guid;
         ArrivalSet missing = reader->unsent();
         share.owed = reader->decision.owed.ranges();
+        prepare.last.add(reader->decision.last);
         share.reserved = reserved_for_siblings(*reader).ranges();
         const ArrivalSet tail = reader->tail();
         share.open = tail.ranges();

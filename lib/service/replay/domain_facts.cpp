@@ -6,6 +6,7 @@
 #include "discovery/peer_facts.hpp"
 #include "service/replay/writer_history.hpp"
 #include "service/ros/buffer_channels.hpp"
+#include "service/ros/map_succession.hpp"
 #include "service/ros/succession.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
@@ -102,9 +103,9 @@ bool was_live_with(const PublisherLife& life, const LateReader& reader) {
 bool is_outlived(const PublisherLife& life,
                  std::span<const PublisherLife* const> others,
                  const LateReader& reader) {
-    return !life.publisher.is_live() && life.publisher.origin == Publisher::Origin::discovered &&
+    return life.publisher.origin == Publisher::Origin::discovered &&
            std::ranges::any_of(others, [&](const PublisherLife* other) {
-               return other != &life && other->answer_order > life.end_order &&
+               return other != &life && has_outlived(*other, life) &&
                       was_live_with(*other, reader) &&
                       discovery::could_discover(other->publisher.location, reader.location);
            });
@@ -391,6 +392,7 @@ WriterEvidence DomainFacts::evidence(const Guid& writer,
     // Until the store has taken note of a restart, the numbers stand for the earlier run's samples.
     if (!source.has_restarted)
         known.received = std::min(status->received, previous(source.first_delayed));
+    if (status->announced_last > status->received) known.unreceived = status->announced_last;
     known.last_unregister = source.last_unregister;
     known.is_unheard = !has_all_samples(source, status);
     known.first_written = source.first_written;
@@ -529,7 +531,7 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
 
     // What may the reader have from the writer itself?
     result.is_heard = was_live_with(life, reader);
-    result.is_outlived = reader.rule.is_one_map &&
+    result.is_outlived = reader.rule.is_one_map && !publisher.is_live() &&
                          is_outlived(life, from_.publishers.lives_on(group.meta.key), reader);
     // The program is back, but its run from before the daemon's start has ended unseen.
     if (life.absent_endpoint != Guid{} && reader.was_served_before() &&

@@ -34,18 +34,22 @@ void add_unheard(const ReaderScope& scope, RoundInput& input) {
     std::optional<MonoTime> until = last_unheard_end(scope);
     MonoTime link_returned =
         std::max(reader.settling.unheard().link_returned(), reader.request.unheard_at_siblings);
+    bool was_cut_off = reader.settling.unheard().has_cut_off_writer() ||
+                       reader.request.unheard_at_siblings != MonoTime::min();
     for (const auto& [source, state] : input.writers) {
         if (!reader.settling.has_record()) break;
         until = std::max(until, state.ended_unseen);
-        if (state.was_beside_reader && reader.was_cut_off)
-            link_returned = std::max(link_returned, reader.appeared);
+        if (!state.was_beside_reader || !reader.was_cut_off) continue;
+        link_returned = std::max(link_returned, reader.appeared);
+        was_cut_off = true;
     }
     // A writer beside the reader may have written until the link returned. The backlogs that arrive
     // just afterwards are no newer.
     if (link_returned != MonoTime::min()) {
         until = std::max(until, std::optional(after(link_returned, Timing::periodic_repair)));
         // Otherwise the outage is the daemon's downtime, which has ended with the reader's match.
-        input.gaps.is_behind_link = reader.was_cut_off || link_returned > reader.appeared;
+        input.gaps.is_behind_link =
+            was_cut_off && (reader.was_cut_off || link_returned > reader.appeared);
     }
     if (!until) return;
     input.reader.left_at = reader.request.left_at;
@@ -195,7 +199,8 @@ void add_request(const ReaderScope& scope, RoundInput& input) {
 
 RoundInput build_round_input(const ReaderScope& scope,
                              const Covered& progress,
-                             std::uint64_t samples_taken) {
+                             std::uint64_t samples_taken,
+                             WallTime now) {
     const LateReader& reader = scope.reader;
     const std::vector<const ServedGroup*> groups = scope.competing_groups();
     RoundInput input{.rule = reader.rule,
@@ -215,6 +220,7 @@ RoundInput build_round_input(const ReaderScope& scope,
                      .repeats_at_once = reader.request.repeats_at_once};
     input.rule.spares_sibling = reader.request.spares_sibling;
     std::ranges::copy(reader.request.missed_at_siblings, std::back_inserter(input.gaps.missed));
+    std::ranges::copy(unreceived_values(scope, now), std::back_inserter(input.gaps.missed));
     for (const ServedGroup* group : groups) {
         if (group != &scope.group) add_writers(scope, *group, input);
         add_limits(*group, input.gaps);

@@ -11,6 +11,7 @@ namespace durability::service {
 // Call Settling::begin_search() first. `samples_taken`: see Reordering. Changes nothing.
 [[nodiscard]] RoundInput build_round_input(const ReaderScope& scope,
                                            const Covered& progress,
-                                           std::uint64_t samples_taken);
+                                           std::uint64_t samples_taken,
+                                           WallTime now);
 
 }  // namespace durability::service

@@ -84,7 +84,7 @@ void Pair::on_end(const EndedWriter& ended, Doubts& doubts) {
     const bool needs_window = ended.group != nullptr && !ended.group->policy.is_cover();
     if (answer_ == Answer::pending || (needs_window && !has_window_)) answer_ = Answer::none;
     const bool has_written = ended.group != nullptr && ended.group->authors.contains(ended.source);
-    if (is_active()) add_competitor(has_written, doubts.order);
+    if (is_active() && !ended.is_empty) add_competitor(has_written, doubts.order);
     due_ = MonoTime::max();
     const Phase phase = std::exchange(phase_, Phase::settled);
     if (phase == Phase::settled) return;

@@ -21,7 +21,8 @@ struct WriterEvidence {
     MonoTime heard{MonoTime::min()};  // when the writer's process was last heard
     // The history that the writer announced last. Nothing: the daemon has not matched it.
     std::optional<SequenceRange> held{};
-    SequenceNumber received{};  // by the daemon, and not delayed on the way to the store
+    SequenceNumber received{};    // by the daemon, and not delayed on the way to the store
+    SequenceNumber unreceived{};  // the last announced sample, if the daemon lacks it. Else 0
     SequenceNumber last_unregister{};
     bool is_unheard{false};                   // see has_all_samples()
     MonoTime first_written{MonoTime::max()};  // see SourceWriter

@@ -178,8 +178,13 @@ void PayloadFetcher::request(Now now) {
     participant_.hold_large_samples(after(rate_.ready_at(), std::chrono::milliseconds{1}));
 }
 
-Arrival PayloadFetcher::last_in_order(const Delivery& delivery, const Guid& reader) const {
-    const auto rank = [this](Arrival one) { return context_.history_order.rank_of(one); };
+HistoryOrder::Rank PayloadFetcher::rank_of(Arrival arrival, const LateReader& reader) const {
+    return reader.decision.last.contains(arrival) ? HistoryOrder::last_rank(arrival)
+                                                  : context_.history_order.rank_of(arrival);
+}
+
+HistoryOrder::Rank PayloadFetcher::last_in_order(const Delivery& delivery,
+                                                 const Guid& reader) const {
     // To wait for a sibling that waits for this reader would be a deadlock.
     const auto awaits_reader = [&](const Guid& sibling) {
         return std::ranges::any_of(deliveries_.of_reader(sibling), [&](const auto& match) {
@@ -189,7 +194,7 @@ Arrival PayloadFetcher::last_in_order(const Delivery& delivery, const Guid& read
             return status && status->awaits_siblings && writer.first_unacknowledged(reader);
         });
     };
-    Arrival last = store::max_arrival;
+    HistoryOrder::Rank last{store::max_arrival};
     for (const DeliveryKey& key : deliveries_reached(deliveries_, delivery, reader)) {
         const Delivery& other = *deliveries_.find(key);
         if (&other == &delivery || !(is_history(other.group()) || is_history(delivery.group())))
@@ -198,11 +203,11 @@ Arrival PayloadFetcher::last_in_order(const Delivery& delivery, const Guid& read
             // A sample for one reader of a Cyclone DDS process can reach the others too.
             if (guid != reader && (!one.shares_position() || !one.knows_us || awaits_reader(guid)))
                 continue;
-            if (is_about_to_send(one)) return 0;
+            if (is_about_to_send(one)) return {};
             const rtps::ReplayWriter& writer = facts_.replay_writer(other.group());
-            if (may_buffer_older(other, one, writer)) return 0;
-            const auto next = writer.first_unacknowledged(guid);
-            last = std::ranges::min(last, next.value_or(last), {}, rank);
+            if (may_buffer_older(other, one, writer)) return {};
+            if (const auto next = writer.first_unacknowledged(guid))
+                last = std::min(last, rank_of(*next, one));
         }
     }
     return last;
@@ -211,10 +216,10 @@ Arrival PayloadFetcher::last_in_order(const Delivery& delivery, const Guid& read
 void PayloadFetcher::sort(Wanted wanted) {
     const Delivery* delivery = deliveries_.find(wanted.replay_writer, wanted.reader);
     if (delivery == nullptr) return;
-    const HistoryOrder& order = context_.history_order;
-    const HistoryOrder::Rank last = order.rank_of(last_in_order(*delivery, wanted.reader));
+    const LateReader& reader = delivery->readers().at(wanted.reader);
+    const HistoryOrder::Rank last = last_in_order(*delivery, wanted.reader);
     const auto end = std::ranges::find_if(wanted.arrivals,
-                                          [&](Arrival one) { return order.rank_of(one) > last; });
+                                          [&](Arrival one) { return rank_of(one, reader) > last; });
     if (end == wanted.arrivals.begin()) return parked_.push_back(std::move(wanted));
     wanted.arrivals.erase(end, wanted.arrivals.end());
     ready_.push_back(std::move(wanted));

@@ -53,8 +53,10 @@ class PayloadFetcher {
         Guid reader;
         std::uint64_t max_octets{0};  // spent in advance
     };
-    // The last arrival that the reader may be sent now, before other groups have had their turn.
-    [[nodiscard]] Arrival last_in_order(const Delivery& delivery, const Guid& reader) const;
+    [[nodiscard]] HistoryOrder::Rank rank_of(Arrival arrival, const LateReader& reader) const;
+    // The last rank that the reader may be sent now, before other groups have had their turn.
+    [[nodiscard]] HistoryOrder::Rank last_in_order(const Delivery& delivery,
+                                                   const Guid& reader) const;
     // Puts the request into `ready_`, cut to what may be sent now, or else into `parked_`.
     void sort(Wanted wanted);
     // Whose order of values the reader's round can disturb, in any group of the topic.

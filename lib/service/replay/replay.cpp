@@ -90,7 +90,8 @@ void Replay::carry_out(Delivery& delivery, DeliveryAction& action, Now now) {
         const bool is_any_owed = std::ranges::any_of(
             prepare->shares, [](const auto& share) { return !share.owed.empty(); });
         participant_.replay(key.writer)
-            ->prepare(std::move(prepare->shares), context_.history_order);
+            ->prepare(std::move(prepare->shares),
+                      context_.history_order.with_last(prepare->last.ranges()));
         if (is_any_owed) {
             save_numbers();
             show(delivery.group(), now);  // a repeat may be owed although nothing is covered

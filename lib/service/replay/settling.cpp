@@ -36,6 +36,14 @@ bool has_written(const ReaderScope& scope, const Guid& writer) {
     });
 }
 
+bool has_missed_samples(const ReaderScope& scope, const Guid& source) {
+    return std::ranges::any_of(scope.competing_groups(), [&](const ServedGroup* group) {
+        return std::ranges::any_of(group->missed.all(), [&](const MissedSamples::Entry& one) {
+            return one.last.writer == source;
+        });
+    });
+}
+
 // A writer that the daemon has not found again may still send a new reader its history. On
 // another host, it may not have discovered that reader either. `unsettled`: by the last run.
 void note_returning(const ReaderScope& scope,
@@ -100,12 +108,12 @@ void Settling::restore_order(const ReaderScope& scope, const Covered& known) {
         order.unknown_after = std::min(order.unknown_after, *known.unordered_after);
     }
     was_served_earlier_ = was_served_earlier_ || (known.is_there() && !known.acknowledged.empty());
-    for (const Guid& writer : known.cut_off_writers)
-        unheard_.suspect(writer);
     for (const auto& [writer, after] : known.unconfirmed) {
         if (known.is_there() && writer.entity.is_writer() && !has_written(scope, writer))
-            unheard_.suspect(writer);
+            unheard_.suspect_from_last_run(writer);
     }
+    for (const Guid& writer : known.cut_off_writers)
+        unheard_.suspect(writer);
     unheard_.on_outage(scope.reader.appeared);
 }
 
@@ -239,7 +247,8 @@ void Settling::on_matched(const ReaderScope& scope, const SourceWriter& writer) 
     const bool is_back = was_served_earlier_ && may_be_news && served_ == MonoTime::min() &&
                          !writer.location.is_local && writer.appeared != MonoTime::min();
     if (is_back) served_ = scope.group.opened;
-    if (scope.group.authors.contains(writer.source)) release_kept_back();
+    if (scope.group.authors.contains(writer.source) || has_missed_samples(scope, writer.source))
+        release_kept_back();
     // The reader may have discovered the writer before the daemon did; see check_backlogs().
     if (is_back || (served_ != MonoTime::min() && writer.samples == 0)) {
         unchecked_.insert(guid);
@@ -276,7 +285,10 @@ void Settling::open_discovery_window(const ReaderScope& scope, const SourceWrite
 }
 
 void Settling::on_answer(const Guid& writer, SequenceRange held, MonoTime now) {
-    if (pairs_.contains(writer)) pairs_.at(writer).on_answer(held, now);
+    const auto pair = pairs_.find(writer);
+    if (pair == pairs_.end()) return;
+    if (pair->second.answer() == Pair::Answer::none) release_kept_back();
+    pair->second.on_answer(held, now);
 }
 
 // A live writer's map outranks an ended writer's newer one, so an answer from before that end does
@@ -399,8 +411,9 @@ void Settling::ask_cut_off_writers(const ReaderScope& scope, const Outage& outag
             ask(scope, writer);
         }
     }
-    unheard_.on_outage(scope.now,
-                       2 * (outage.is_long() ? Timing::unreachable : Timing::probe_answer));
+    // The link has returned before the next probe, whose answer the probe after that has noticed.
+    const Duration interval = outage.is_long() ? Timing::unreachable : Timing::probe_answer;
+    unheard_.on_outage(scope.now, 2 * interval + Timing::round_trip);
 }
 
 void Settling::on_copied(const Guid& source, Arrival after) {
@@ -525,8 +538,8 @@ bool Settling::has_empty_writer(const ReaderScope& scope) const {
 void Settling::begin_search(const ReaderScope& scope, std::uint64_t samples_taken) {
     invariant(scope.reader.state == LateReader::State::waiting,
               "a round's doubts do not change once its search has begun");
-    const bool stands_in = scope.decider().has_windows() && !scope.reader.has_decided &&
-                           !scope.reader.was_served_before();
+    const bool is_first_round = scope.decider().has_windows() && !scope.reader.has_decided &&
+                                !scope.reader.was_served_before();
     for (const auto& [writer, pair] : pairs_) {
         // Crash cover resends nothing of a writer that may have written after the link had
         // returned.
@@ -534,7 +547,7 @@ void Settling::begin_search(const ReaderScope& scope, std::uint64_t samples_take
             scope.evidence(writer, pair).last_stamped > outage_until_)
             doubts_.lacks.erase(pair.traits.source);
         // A silent writer's last samples may have reached the store only after the reader's match.
-        if (stands_in && pair.is_active() && pair.answer() == Pair::Answer::none)
+        if (is_first_round && pair.is_active() && pair.answer() == Pair::Answer::none)
             doubts_.add(pair.traits.source, {pair.window().after}, resend_after_short_life);
     }
     for (const auto& [source, lack] : doubts_.lacks)

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -20,6 +21,12 @@ class UnheardWriters {
     // got the writer's goodbye, if it did.
     void suspect(const Guid& writer, MonoTime exited = MonoTime::max()) {
         suspects_[writer] = exited;
+        unlocated_.erase(writer);
+    }
+    // Likewise for a writer that had no samples in the daemon's last run. Its host is not recorded.
+    void suspect_from_last_run(const Guid& writer) {
+        suspects_[writer] = MonoTime::max();
+        unlocated_.insert(writer);
     }
     void on_no_outage() { suspects_.clear(); }
     // The link has returned within `probe_interval` before `end`. An earlier goodbye shows that
@@ -54,6 +61,11 @@ class UnheardWriters {
     }
     // By writer, the end of the outage since which it has not answered.
     [[nodiscard]] const std::map<Guid, MonoTime>& unanswered() const { return unanswered_; }
+    // Whether one of these writers is known to have been behind the reader's link.
+    [[nodiscard]] bool has_cut_off_writer() const {
+        return std::ranges::any_of(
+            unanswered_, [this](const auto& one) { return !unlocated_.contains(one.first); });
+    }
     // The end of the last outage after which a writer has not answered. min(): all have.
     [[nodiscard]] MonoTime link_returned() const { return latest(unanswered_); }
 
@@ -70,6 +82,7 @@ class UnheardWriters {
 
     std::map<Guid, MonoTime> suspects_;
     std::map<Guid, MonoTime> unanswered_;
+    std::set<Guid> unlocated_;
     std::map<Guid, MonoTime> ended_;  // when each was last heard
 };
 

@@ -20,15 +20,16 @@ bool can_stand_in(const PublisherLife& later, const Publisher& old) {
 
 }  // namespace
 
+bool has_outlived(const PublisherLife& later, const PublisherLife& earlier) {
+    return !earlier.publisher.is_live() && earlier.publisher.origin != Publisher::Origin::copied &&
+           later.answer_order > earlier.end_order;
+}
+
 bool is_map_replaced(const PublisherLife& earlier, std::span<const PublisherLife* const> others) {
     if (earlier.publisher.is_live()) return false;
     return std::ranges::any_of(others, [&](const PublisherLife* other) {
-        // The publisher of a copy may be live, and not discovered yet.
-        const bool has_outlived = earlier.publisher.origin != Publisher::Origin::copied &&
-                                  other->publisher.is_live() &&
-                                  other->answer_order > earlier.end_order;
-        return (has_outlived || follows(earlier, *other)) &&
-               can_stand_in(*other, earlier.publisher);
+        const bool is_survivor = other->publisher.is_live() && has_outlived(*other, earlier);
+        return (is_survivor || follows(earlier, *other)) && can_stand_in(*other, earlier.publisher);
     });
 }
 

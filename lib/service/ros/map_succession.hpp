@@ -6,6 +6,10 @@
 
 namespace durability::service {
 
+// Whether `later` has answered a probe since `earlier` has ended. The publisher of a copy may be
+// live, and not discovered yet.
+[[nodiscard]] bool has_outlived(const PublisherLife& later, const PublisherLife& earlier);
+
 // Whether `earlier` has ended, and one of `others` has published a map since then or has outlived
 // it with one. That map must reach the readers of `earlier`.
 [[nodiscard]] bool is_map_replaced(const PublisherLife& earlier,

@@ -460,7 +460,7 @@ struct KnownWriter {
     // The greatest number that was an unregister: some writers drop it with its instance.
     SequenceNumber last_unregister{};
     Arrival newest_value{0};  // set in an OpenedGroup; 0: it has none
-    // Likewise: the writer's sample behind this one was written later under a lower number.
+    // The writer's sample behind this one was written later under a lower number.
     Arrival restarted_after{0};
 };
 struct OpenedGroup {

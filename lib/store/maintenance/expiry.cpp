@@ -54,6 +54,22 @@ bool ends_later_value(const SegmentTable& segments,
         });
 }
 
+// Whether the entry is the last value of a topic without a key, and has replaced a live writer's
+// value that may last longer. After a restart, only its timestamp tells how old that value is.
+bool dates_replaced_value(const Group& group,
+                          const SampleIndex& index,
+                          const SampleIndex::Entry& entry,
+                          WallTime now) {
+    if (group.meta.key.keyed || group.meta.contract.scope != ContractScope::topic ||
+        index.at(index.instance(SampleIndex::unkeyed).newest).arrival != entry.arrival)
+        return false;
+    return std::ranges::any_of(group.writers, [&](const SourceWriter& writer) {
+        return writer.in_use && !writer.retired && !writer.leaving && writer.retained == 0 &&
+               writer.policies.end_of_lifespan(group.meta, entry.arrival, entry.source_timestamp) >
+                   now;
+    });
+}
+
 }  // namespace
 
 void Expiry::follow_clock(const Sweep& command) {
@@ -209,7 +225,8 @@ void Expiry::purge_lifespan(Group& group, WallTime now) {
             history_of(group, group.writers[segments_[entry.log].writer]).index;
         if (!is_expired(segments_, group, entry, now) ||
             ends_later_value(segments_, group, entry, now) ||
-            hides_value(groups_, group, index, entry))
+            hides_value(groups_, group, index, entry) ||
+            dates_replaced_value(group, index, entry, now))
             return false;
         // Readers go by the wall clock, which may have stepped.
         const WallTime written = to_wall_time(entry.source_timestamp);

@@ -62,8 +62,8 @@ bool may_be_overwritten(const Group& group, const SourceWriter& writer) {
            writer.retained < static_cast<std::uint64_t>(writer.known.greatest().value);
 }
 
-// The latest source timestamp in the writer's history, which no replaced value exceeds. If all has
-// expired, the logs may still have each writer's last sample. Invalid: unknown, or there is a key.
+// The latest source timestamp in the writer's history, which no replaced value exceeds. Invalid:
+// unknown, or there is a key.
 Timestamp last_written(const Group& group, const SourceWriter& writer) {
     Timestamp last = invalid_timestamp;
     if (group.meta.key.keyed) return last;
@@ -71,15 +71,6 @@ Timestamp last_written(const Group& group, const SourceWriter& writer) {
         if (entry.source_timestamp.valid() && (!last.valid() || entry.source_timestamp > last))
             last = entry.source_timestamp;
     });
-    if (last.valid()) return last;
-    for (const SourceWriter& one : group.writers) {
-        const Timestamp written = one.last_seen.source_timestamp;
-        if (one.in_use && one.last_seen.number == one.known.greatest() && written.valid()) {
-            last = last.valid() ? std::max(last, written) : written;
-        } else if (one.in_use && &one != &writer) {
-            return invalid_timestamp;
-        }
-    }
     return last;
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <utility>
 
 namespace durability::store {
 namespace {
@@ -177,11 +178,38 @@ bool Arbiter::has_older_value(const Candidate& sample) const {
     return false;
 }
 
+bool Arbiter::may_be_late(const Candidate& sample) const {
+    return (sample.clock_error != infinite_duration || !sample.rivals.empty()) &&
+           keeps_last(sample);
+}
+
+// A backlog can stand behind a later value with a LIFESPAN; see outdates().
+std::optional<Arrival> Arbiter::older_value_to_evict(const Candidate& sample) const {
+    if (!may_be_late(sample) || !holds_value(sample.entry->flags) ||
+        (group_.meta.key.keyed && sample.key == nullptr))
+        return std::nullopt;
+    const SourceWriter& writer = group_.writers[sample.writer];
+    const SampleIndex& index = group_.histories[writer.history]->index;
+    const SampleIndex::Instance* const instance = retained_instance(index, sample.key);
+    if (instance == nullptr ||
+        std::cmp_less(instance->values, writer.policies.contract(group_.meta).depth))
+        return std::nullopt;
+    bool follows_later = false;
+    for (auto at = instance->oldest; at != SampleIndex::none; at = index.at(at).next) {
+        const SampleIndex::Entry& stored = index.at(at);
+        if (!holds_value(stored.flags)) continue;
+        const WriterIndex author = logs_[stored.log]->writer;
+        if (author == sample.writer || !stored.source_timestamp.valid() ||
+            !outdates_late_sample(group_, group_.writers[author], stored, sample))
+            return follows_later ? std::optional(stored.arrival) : std::nullopt;
+        follows_later = true;
+    }
+    return std::nullopt;
+}
+
 // The newest value of the instance in some history, or a dispose after it, was written later.
 bool Arbiter::is_outdated(const Candidate& sample) const {
-    const bool may_be_late =
-        (sample.clock_error != infinite_duration || !sample.rivals.empty()) && keeps_last(sample);
-    if (!sample.from_daemon && !is_by_source(group_) && !may_be_late) return false;
+    if (!sample.from_daemon && !is_by_source(group_) && !may_be_late(sample)) return false;
     if (is_moved_to_log(sample)) return false;
     for (const auto& history : group_.histories) {
         const SampleIndex& index = history->index;
@@ -247,8 +275,10 @@ void Arbiter::record(const Candidate& sample, Ruling ruling) {
     if (sample.from_daemon && !group_.live_writers.contains(writer)) return;
     const Ownership::Claim claim{writer, claimed_at(group_, sample)};
     group_.ownership.add(instance, claim);
-    if (ruling == Ruling::accept)
-        group_.ownership.drop_stronger(instance, claim, strengths(sample));
+    if (ruling != Ruling::accept) return;
+    // Only a log accepts a sample from before its owner's claim; see is_moved_to_log().
+    const WallTime until = keeps_last(sample) ? WallTime::max() : claim.written;
+    group_.ownership.drop_stronger(instance, {writer, until}, strengths(sample));
 }
 
 // Such a sample was accepted without a ruling, so it says nothing about stronger claims.

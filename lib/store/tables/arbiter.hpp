@@ -49,6 +49,9 @@ class Arbiter {
         WallTime moved{};  // when the sample came from another group, if it did
     };
     [[nodiscard]] Ruling rule(const Candidate& sample) const;
+    // Set if the accepted sample would push a later value out of the depth: the value to go
+    // instead.
+    [[nodiscard]] std::optional<Arrival> older_value_to_evict(const Candidate& sample) const;
     // Updates the claims of ownership for a sample that was ruled on, or read from a log.
     void record(const Candidate& sample, Ruling ruling);
     // Adds the claims of stored samples that had no key when they arrived.
@@ -70,6 +73,7 @@ class Arbiter {
     [[nodiscard]] bool precedes_owners(const Candidate& sample) const;
     [[nodiscard]] bool is_overtaken(const Candidate& sample) const;
     [[nodiscard]] bool has_older_value(const Candidate& sample) const;
+    [[nodiscard]] bool may_be_late(const Candidate& sample) const;
     [[nodiscard]] bool is_outdated(const Candidate& sample) const;
     [[nodiscard]] bool outdates(const SampleIndex::Entry& stored, const Candidate& sample) const;
     [[nodiscard]] bool keeps_last(const Candidate& sample) const;

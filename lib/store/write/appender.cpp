@@ -375,6 +375,18 @@ bool Appender::pause_writer(Group& group,
     return true;
 }
 
+// Recovery evicts in the order of arrival, so it needs a checkpoint to come to the same result.
+void Appender::spare_later_value(Group& group, const Segment& segment, const Incoming& sample) {
+    const std::optional<Arrival> older =
+        Arbiter(group, segments_.slots())
+            .older_value_to_evict(sample.candidate(group, reporter_.now()));
+    if (!older) return;
+    evictor_.evict_if(group,
+                      [&](const SampleIndex::Entry& entry) { return entry.arrival == *older; });
+    if (segment.is_buffer) return buffer_.note_irregular_eviction(group);
+    groups_.schedule_work(group).checkpoint = true;
+}
+
 void Appender::write_sample(Group& group, LogId id, Incoming& sample) {
     Segment& segment = segments_[id];
     SourceWriter& writer = group.writers[segment.writer];
@@ -388,6 +400,7 @@ void Appender::write_sample(Group& group, LogId id, Incoming& sample) {
         Arbiter(group, segments_.slots()).record(sample.candidate(group), sample.ruling);
     writer.note_arrival(sample.indexed.arrival, sample.entry->received);
     takeovers_.note(group, sample.indexed, sample.entry->received, key, sample.entry->payload);
+    if (group.by_guid.size() > 1) spare_later_value(group, segment, sample);
     const Displaced displaced = retain_in(
         group, history.index, sample.contract(group), {&sample.indexed, key}, evictor_.pending());
 

@@ -89,6 +89,7 @@ class Appender : private AppenderParts {
         return WriteBuffer::takes(group) ? buffer_.segment_for(group, index, number, size, out)
                                          : writer_.segment_for(group, index, size, out);
     }
+    void spare_later_value(Group& group, const Segment& segment, const Incoming& sample);
     void write_sample(Group& group, LogId id, Incoming& sample);
     [[nodiscard]] bool has_irregular_victim(const Group& group, const Incoming& sample);
     // Notes what the sample has just evicted, before the Evictor accounts for it.

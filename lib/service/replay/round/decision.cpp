@@ -12,16 +12,17 @@ ArrivalRange arrivals_of(const store::ListedSample& sample) {
     return {sample.arrival, sample.last_arrival()};
 }
 
-void add_to_send(const store::ListedSample& sample, Decision& decision) {
+void add_to_send(const store::ListedSample& sample, const Round& round, Decision& decision) {
     ArrivalRange range = arrivals_of(sample);
     decision.owed.add(range);
+    if (round.is_crossed(sample)) decision.last.add(range);
     if (!decision.spans.empty() && decision.spans.last() == decision.last_judged)
         range.first = decision.last_judged;
     decision.spans.add(range);
 }
 
 void add_owed(const store::ListedSample& sample, const Round& round, Decision& decision) {
-    add_to_send(sample, decision);
+    add_to_send(sample, round, decision);
     decision.has_history = true;
     // A live writer may send any sample of its announced range, also one that is not left to it.
     const WriterShare* const share = round.input().share(sample.id.writer);
@@ -35,8 +36,9 @@ void add_owed(const store::ListedSample& sample, const Round& round, Decision& d
 }
 
 void add_repeat(const store::ListedSample& sample, const Round& round, Decision& decision) {
-    if (may_overwrite_unheard(sample, round)) decision.unverified = sample.id.writer;
-    add_to_send(sample, decision);
+    if (may_overwrite_unheard(sample, round) || may_overwrite_missed(sample, round))
+        decision.unverified = sample.id.writer;
+    add_to_send(sample, round, decision);
     decision.repeats.add(arrivals_of(sample));
     ++decision.resent;
 }

@@ -16,6 +16,7 @@ namespace durability::service {
 struct Decision {
     ArrivalSet owed;
     ArrivalSet repeats;  // of `owed`, the newest values that are sent again
+    ArrivalSet last;     // of `owed`, what is sent after the rest; see Round::is_crossed()
     ArrivalSet spans;    // `owed`, joined across the arrivals that are not in the group
     // By sender, what live writers are expected to send. The daemon sends it if one ends first.
     std::map<Guid, ArrivalSet> promised;
@@ -33,7 +34,7 @@ struct Decision {
     // Only later arrivals can be newer than an owed sample and reach the reader before it.
     Arrival unordered_after{store::max_arrival};
     bool has_history{false};         // more than repeats is owed
-    std::optional<Guid> unverified;  // a source of `owed` that an unheard writer may have outdated
+    std::optional<Guid> unverified;  // a source of `owed` that an unrecorded sample may outdate
 
     [[nodiscard]] std::uint64_t count(Verdict verdict) const {
         return counts.at(static_cast<std::size_t>(verdict));

@@ -58,6 +58,9 @@ Verdict judge(const store::ListedSample& sample, const Round& round) {
     if (round.is_outdated(sample) || (writer.has_successor && !writer.is_live) ||
         writer.is_outlived)
         return Verdict::superseded;
+    // The store adds no autodispose behind another writer's value, but sees only its own group.
+    if (!input.rule.is_for_daemon && round.is_autodispose(sample) && round.is_replaced(sample))
+        return Verdict::superseded;
     if (input.gaps.has_unrecorded_writer) return Verdict::unrecorded;
     return may_overwrite_unstored(sample, round) ? Verdict::missed : Verdict::owed;
 }

@@ -22,10 +22,11 @@ Round::Round(RoundInput input, NewestValues known)
 void Round::survey(std::span<const store::ListedSample> page, bool is_own) {
     const bool drops_older = input_.rule.drops_older();
     // A history's reader gets older values too, so values are compared only for these reasons.
-    const bool compares = drops_older || input_.repeats_at_once || !input_.reader.doubts.empty() ||
-                          input_.gaps.has_lost_values() || input_.gaps.unheard_after != 0 ||
-                          input_.has_contested_disposes() || has_heard_rivals_ ||
-                          input_.has_misread_writer();
+    const bool may_cross = input_.may_have_crossed_values();
+    const bool compares = drops_older || may_cross || input_.repeats_at_once ||
+                          !input_.reader.doubts.empty() || input_.gaps.has_lost_values() ||
+                          input_.gaps.unheard_after != 0 || input_.has_contested_disposes() ||
+                          has_heard_rivals_ || input_.has_misread_writer();
     for (const store::ListedSample& sample : page) {
         count_stored(sample, is_own);
         if (is_own && input_.is_requested && is_value(sample)) contested_.survey(sample, input_);
@@ -33,8 +34,11 @@ void Round::survey(std::span<const store::ListedSample> page, bool is_own) {
         if (!compares || is_postponed(source)) continue;
         if (writer(source).autodisposes_after.value != 0 && sample.lifecycle == Lifecycle::data)
             autodisposed_values_[{source, sample.instance}] = sample.arrival;
-        if (is_value(sample) && (!drops_older || !is_own || may_precede_replay(sample)))
-            newest_.note(sample.instance, value_of(sample));
+        if (!is_value(sample) || (drops_older && is_own && !may_precede_replay(sample))) continue;
+        const OrderedValue value = value_of(sample);
+        newest_.note(sample.instance, value);
+        if (may_cross && last_arrived_[sample.instance].first < sample.arrival)
+            last_arrived_[sample.instance] = {sample.arrival, value};
     }
 }
 
@@ -91,7 +95,7 @@ void Round::note_overwritten(const std::map<Guid, store::ReplacedInstances>& sou
 }
 
 void Round::note_chosen(const store::ListedSample& sample) {
-    if (tracks_chosen() && is_value(sample))
+    if (input_.ends_with_repeats() && is_value(sample))
         chosen_[input_.rule.series_of(sample.instance, sample.id.writer)] = value_of(sample);
     // Under KEEP_LAST, a single writer's samples are stored in the order in which it wrote them.
     const bool is_ordered = input_.writers.size() < 2 && input_.gaps.evicts;
@@ -106,8 +110,20 @@ bool Round::follows_chosen(const store::ListedSample& sample) const {
     return last != chosen_.end() && input_.rule.needs_repeat(value_of(sample), last->second);
 }
 
+bool Round::is_crossed(const store::ListedSample& sample) const {
+    const auto last = last_arrived_.find(sample.instance);
+    if (last == last_arrived_.end() || last->second.second.id.writer == sample.id.writer)
+        return false;
+    const SampleId id = value_of(sample).id;
+    return newest_.has(sample.instance, [&](const OrderedValue& own) {
+        return own.id.writer == id.writer && own.id.number <= id.number &&
+               input_.rule.needs_repeat(own, last->second.second) &&
+               !newest_.outdates(input_.rule, sample.instance, own, store::max_arrival);
+    });
+}
+
 bool Round::may_follow_chosen(const store::ListedSample& sample) const {
-    return !tracks_chosen() ||
+    return !input_.ends_with_repeats() ||
            chosen_.contains(input_.rule.series_of(sample.instance, sample.id.writer));
 }
 
@@ -266,14 +282,19 @@ bool Round::is_value(const store::ListedSample& sample) const {
            sample.lifecycle != Lifecycle::unregister;
 }
 
+bool Round::is_autodispose(const store::ListedSample& sample) const {
+    return sample.lifecycle != Lifecycle::data &&
+           autodisposed_values_.contains({sample.id.writer, sample.instance}) &&
+           sample.id.number > writer(sample.id.writer).autodisposes_after;
+}
+
 // See WriteOrder::received. An autodispose ranks with the value that it disposes.
 Arrival Round::rank_of(const store::ListedSample& sample) const {
     const WriterState& state = writer(sample.id.writer);
     if (state.is_copy || sample.id.number <= state.copied_through) return 0;
-    const auto value = autodisposed_values_.find({sample.id.writer, sample.instance});
-    const bool is_autodispose =
-        value != autodisposed_values_.end() && sample.id.number > state.autodisposes_after;
-    const Arrival arrival = is_autodispose ? value->second : sample.arrival;
+    const Arrival arrival = is_autodispose(sample)
+                                ? autodisposed_values_.at({sample.id.writer, sample.instance})
+                                : sample.arrival;
     return arrival >= input_.backlog.first ? std::max(arrival, input_.backlog.last) : arrival;
 }
 

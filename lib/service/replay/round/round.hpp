@@ -31,6 +31,7 @@ class Round {
     void end_search() {
         held_.clear();
         last_values_.clear();
+        last_arrived_.clear();
         misread_disposes_ = {};
         chosen_.clear();
     }
@@ -56,6 +57,9 @@ class Round {
     [[nodiscard]] bool is_value(const store::ListedSample& sample) const;
     // With RoundInput::repeats_at_once: whether the sample must follow an older one of this round.
     [[nodiscard]] bool follows_chosen(const store::ListedSample& sample) const;
+    // Whether the sample is the newest value of its instance, or its writer's unregister of that
+    // value, and another writer's older value has arrived later.
+    [[nodiscard]] bool is_crossed(const store::ListedSample& sample) const;
     // Whether this round may send an older value of the sample's instance.
     [[nodiscard]] bool may_follow_chosen(const store::ListedSample& sample) const;
     // Whether a settling window has left in doubt that the reader got the sample.
@@ -73,6 +77,8 @@ class Round {
     [[nodiscard]] bool has_misread_dispose(const store::ListedSample& value) const;
     // Whether the end of its writer has disposed the value's instance, which must stay disposed.
     [[nodiscard]] bool is_write_dispose(const store::ListedSample& sample) const;
+    // Whether the store has added the sample at the deletion of its writer.
+    [[nodiscard]] bool is_autodispose(const store::ListedSample& sample) const;
     // Whether the round knows a newer value of the sample's instance.
     [[nodiscard]] bool is_replaced(const store::ListedSample& sample) const;
     // Whether the reader may have a newer value from another writer, which the search does not
@@ -93,9 +99,6 @@ class Round {
   private:
     void count_stored(const store::ListedSample& sample, bool is_own);
     void note_known(const Guid& source);
-    [[nodiscard]] bool tracks_chosen() const {
-        return input_.repeats_at_once && !input_.shares.empty();
-    }
     [[nodiscard]] WriterState& update(const Guid& source);
     [[nodiscard]] bool precedes_restart(const store::ListedSample& sample) const;
     [[nodiscard]] bool is_held(const store::ListedSample& sample, SequenceRange announced) const;
@@ -120,6 +123,8 @@ class Round {
     // By source and instance, the last value of the writers whose operations the reader misreads.
     std::map<std::pair<Guid, std::uint64_t>, SequenceNumber> last_values_;
     NewestValues misread_disposes_;  // of those writers
+    // With RoundInput::may_have_crossed_values(): by instance, the last arrival and its value.
+    std::map<std::uint64_t, std::pair<Arrival, OrderedValue>> last_arrived_;
 
     // From the second pass, the last value of each series; see follows_chosen().
     std::map<std::uint64_t, OrderedValue> chosen_;

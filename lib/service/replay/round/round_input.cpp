@@ -31,8 +31,7 @@ ArrivalRange RoundInput::range() const {
     for (const auto& [source, lack] : reader.doubts.lacks)
         span = span_of(span, {lack.after + 1, store::max_arrival});
     // The newest value, with which the round ends, may have arrived after the reader's match.
-    if (repeats_at_once && !shares.empty() && span.first <= span.last)
-        span.last = store::max_arrival;
+    if (ends_with_repeats() && span.first <= span.last) span.last = store::max_arrival;
     const Reordering& order = reader.doubts.order;
     if (order.empty()) return span;
     return span_of(span, {order.is_only_sent() ? order.first_sent : 0, store::max_arrival});
@@ -41,6 +40,11 @@ ArrivalRange RoundInput::range() const {
 Arrival RoundInput::heard_after(const Guid& source) const {
     const WriterShare* const sent = share(source);
     return sent != nullptr && !sent->history.empty() ? 0 : writer(source).heard_after;
+}
+
+bool RoundInput::may_have_crossed_values() const {
+    return rule.kind == OrderingRule::Kind::log_to_newest && !rule.drops_older() &&
+           !rule.is_per_writer && !rule.is_for_daemon && writers.size() > 1;
 }
 
 bool RoundInput::has_heard_rivals() const {
@@ -63,7 +67,7 @@ bool RoundInput::has_misread_writer() const {
 }
 
 bool RoundInput::needs_survey() const {
-    if ((repeats_at_once && !shares.empty()) || !reader.doubts.order.empty() ||
+    if (ends_with_repeats() || may_have_crossed_values() || !reader.doubts.order.empty() ||
         !sparse_writers.empty() || !moved.empty() || gaps.has_lost_values() ||
         gaps.unheard_after != 0 || has_contested_disposes() || !reader.contested.empty() ||
         reader.contestable_through != 0 || has_heard_rivals())

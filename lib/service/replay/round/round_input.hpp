@@ -57,7 +57,7 @@ struct WriterState {
     bool is_heard{false};     // writer and reader existed at the same time
     // Set: the writer ended during an outage, and may have written unrecorded until this time.
     std::optional<MonoTime> ended_unseen{};
-    bool was_beside_reader{false};  // in that outage, writer and reader were behind the same link
+    bool was_beside_reader{false};  // in that outage or downtime, the writer could reach the reader
     // The reader may have the samples that arrived after this one from the writer itself.
     Arrival heard_after{store::max_arrival};
     // The samples up to this arrival are from before the writer restarted its sequence numbers.
@@ -148,6 +148,11 @@ struct RoundInput {
     [[nodiscard]] ArrivalRange range() const;
     // The reader may have the source's later arrivals from its writer, live or as a history.
     [[nodiscard]] Arrival heard_after(const Guid& source) const;
+    // Whether a live writer's value may have to be repeated at the end of this round.
+    [[nodiscard]] bool ends_with_repeats() const { return repeats_at_once && !shares.empty(); }
+    // Whether the reader gets a history in which two writers' values may have crossed on their way
+    // to the daemon, and needs the newest value last.
+    [[nodiscard]] bool may_have_crossed_values() const;
     // Whether a history may follow another writer's newer values at the reader.
     [[nodiscard]] bool has_heard_rivals() const;
     // Whether another writer's value can keep alive an instance that a writer's end disposes.
