@@ -727,6 +727,16 @@ class ReaderJudge {
         return cause == Cause::none && is_kept_back ? Cause::missed_newer : cause;
     }
 
+    // A writer that seems confined joins the topic's history only with its multicast announcement.
+    // Its value is then a backlog, and loses to another writer's later one that is already there.
+    [[nodiscard]] bool is_moved_behind_later(const History& history, std::size_t value) const {
+        return model_.may_have_moved(value) && std::ranges::any_of(history, [&](std::size_t later) {
+                   return later > value && &model_.writer_of(later) != &model_.writer_of(value) &&
+                          model_.received(later) != never &&
+                          model_.received(later) - 3'300ms < model_.received(value);
+               });
+    }
+
     void judge_depth(const History& history) {
         if (!shows_all()) return;
         int left = reader_.depth == keep_all ? topic_.depth : std::min(topic_.depth, reader_.depth);
@@ -736,7 +746,9 @@ class ReaderJudge {
             if (at == history.rbegin() || !is_listed(*at) || has(*at)) continue;
             const Cause cause = why_lacking(history, *at);
             // The store evicts in the order of reception.
-            const bool is_reordered = model_.is_overtaken(*at) || model_.is_followed_by_older(*at);
+            const bool is_reordered = model_.is_overtaken(*at) ||
+                                      model_.is_followed_by_older(*at) ||
+                                      is_moved_behind_later(history, *at);
             add(Flaw::miss,
                 cause == Cause::none && is_reordered ? Cause::received_in_that_order : cause,
                 *at);

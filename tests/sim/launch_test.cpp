@@ -51,6 +51,29 @@ TEST_CASE_METHOD(CoveredRobot, "repeated launches leave a bounded number of writ
     CHECK(echo("/enable") == (crashes ? "12" : ""));
 }
 
+TEST_CASE_METHOD(CoveredRobot, "a second crash during a replay only delays the map", "[launch]") {
+    start_daemon();
+    RosProcess server = latch("server", "/map", {1}, 1);
+    RosProcess planner = latch("planner", "/plan", {2}, 1);
+    RosProcess viewer = start("viewer", 1);
+    world.run(5s);
+    server.crash();
+    world.run(1s);
+    const Locator port = planner.application().locator();
+    bool has_crashed = false;
+    world.daemon().on_completion = [&](const store::Completion& completion) {
+        if (!std::holds_alternative<store::SamplesRead>(completion) ||
+            std::exchange(has_crashed, true))
+            return;
+        planner.crash();
+        world.daemon().unreachable(service::Side::ingest, port, world.now());
+    };
+    const AppReader& reader = viewer.subscribe("/map", {.depth = 10});
+    world.run(2s);
+    CHECK(has_crashed);
+    CHECK(heard_by(reader) == "1");
+}
+
 TEST_CASE_METHOD(Robot, "the next launch gets nothing of one that was hung up", "[launch]") {
     const int daemon_event = GENERATE(0, 1, 2, 3);
     const Duration pause = GENERATE(Duration{100ms}, Duration{12s});

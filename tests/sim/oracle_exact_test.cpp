@@ -118,4 +118,39 @@ TEST_CASE("a standby's sample moves behind a later owner's, which keeps its clai
         100 r0 starts keep_all)") == "0 1");
 }
 
+TEST_CASE("values that have crossed are replayed with the newest last, and once") {
+    const std::string second = GENERATE("transient", "persistent");
+    CHECK(replayed(R"(
+        topic keys=2 depth=5
+        world two_hosts link_delay=0.005 seed=623696585
+        0.326 w0 starts cyclone transient remote
+        38.567 w1 starts fast_dds )" +
+                   second + R"( remote
+        38.570 w1 writes 2
+        38.585 w0 writes 2 1
+        40 w0 exits
+        41 w1 exits
+        70 r0 starts depth=5)") == "2 0 1");
+}
+
+TEST_CASE("the value that a backlog has passed over outlasts a crash of the daemon") {
+    CHECK(replayed(R"(
+        topic depth=2 rule
+        world two_hosts seed=115731047
+        7.710 w0 starts remote lifespan=3600
+        8.161 w0 writes 0
+        8.549 link drops
+        41.512 w1 starts depth=10 remote
+        41.964 w1 writes 0 0
+        42.100 w0 writes 0
+        42.153 daemon stops
+        42.154 daemon starts
+        42.327 link returns
+        50 w0 exits
+        51 w1 exits
+        52 daemon crashes
+        53 daemon starts
+        80 r0 starts depth=5)") == "2 3");
+}
+
 }  // namespace oracle_exact_test

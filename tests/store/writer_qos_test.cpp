@@ -275,6 +275,17 @@ TEST_CASE("qos: ownership passes on") {
     CHECK(topic.kept() == expected);
 }
 
+TEST_CASE("qos: a lapsed claim does not return at a restart, also after the clock was set back") {
+    Owned topic;
+    topic.world.tell(UpdateOwners{.group = topic.handle, .lapses = {{w2, topic.now()}}});
+    topic.second = GENERATE(100, -100);
+    topic.write(w1, {900});
+    topic.power_cut();
+    topic.resume(w2);
+    topic.write(w1, {901});
+    CHECK(topic.kept() == Numbers{1, 900, 901});
+}
+
 TEST_CASE("qos: the strongest remaining writer succeeds the owner") {
     Owned topic;
     topic.resume(w3, strength(5));

@@ -571,6 +571,15 @@ void Delivery::on_skipped(const Guid& reader, const ArrivalSet& arrivals) {
         in_flight.without(arrivals.without(readers_.at(reader).round.input().reader.acknowledged));
 }
 
+bool Delivery::withhold_if_uncovered(const Guid& reader, const Guid& source, Arrival arrival) {
+    LateReader& late = readers_.at(reader);
+    if (!late.round.input().is_cover || late.decision.repeats.contains(arrival) ||
+        !facts_.writer_state(group_, source, late).is_withheld)
+        return false;
+    late.withheld.try_emplace(source, arrival - 1);
+    return true;
+}
+
 void Delivery::on_read(const Guid& reader, std::size_t superseded, MonoTime now) {
     LateReader& late = readers_.at(reader);
     late.note_superseded(superseded);

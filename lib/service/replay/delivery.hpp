@@ -81,6 +81,11 @@ class Delivery {
                                                          MonoTime now) const;
     // The reader gets a GAP for these samples because of such a value.
     void on_skipped(const Guid& reader, const ArrivalSet& arrivals);
+    // Crash cover may have ended since the search, or a loss in the launch may need a new answer.
+    // True: the sample is withheld now, and another round sends it if the cover continues.
+    [[nodiscard]] bool withhold_if_uncovered(const Guid& reader,
+                                             const Guid& source,
+                                             Arrival arrival);
     void on_read(const Guid& reader, std::size_t superseded, MonoTime now);
 
     // Returns when step() is due without an event.

@@ -300,7 +300,10 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
             skipped.add(ArrivalRange{sample.arrival, sample.arrival});
             replay.available = false;
         }
-        replay.available = replay.available && screen({*delivery, reader, told}, sample, replay);
+        replay.available = replay.available &&
+                           !delivery->withhold_if_uncovered(
+                               request.reader, sample.meta.id.writer, sample.arrival) &&
+                           screen({*delivery, reader, told}, sample, replay);
         if (!replay.available) ++superseded;
     }
     if (!skipped.empty()) delivery->on_skipped(request.reader, skipped);
@@ -314,10 +317,6 @@ bool PayloadFetcher::screen(const Target& to, const Stored& sample, Outgoing& re
     const ServedGroup& group = delivery.group();
     const Round& round = reader.round;
     const Guid& source = sample.meta.id.writer;
-    // The cover may have ended since the search.
-    if (round.input().is_cover && !reader.decision.repeats.contains(sample.arrival) &&
-        facts_.writer_state(group, source, reader).is_withheld)
-        return false;
     // A member of a coherent set has instance 0, which nothing outdates: a set is sent whole.
     const store::ListedSample listed = listed_of(sample, replay.instance);
     const bool is_outdated = round.is_outdated(listed, comes_last(listed, round));

@@ -280,6 +280,8 @@ void Settling::open_discovery_window(const ReaderScope& scope, const SourceWrite
         window.after = scope.progress.arrival_at(writer.appeared);
         window.written = {};
     }
+    // The writer may have written since the reader has appeared, if that reader seemed confined.
+    if (window.since == scope.reader.appeared && window.since < scope.now) window.written = {};
     pair.open(window);
     gather_evidence(scope, writer.data.guid);
 }
