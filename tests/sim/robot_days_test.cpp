@@ -249,6 +249,7 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"a crashed publisher's frame waits for a fetch while a subscriber starts", 783918070},
         {"a map's publisher outlives a crashed remote one, and then crashes too", 550158429},
         {"after a restart, a subscriber that another daemon has served seems confined", 115722885},
+        {"two subscribers of one process wait for a publisher's first map", 544941422},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

@@ -262,7 +262,7 @@ void Delivery::update_reader(const LateReader& announced, MonoTime now) {
     if (was_confined && !reader.location.is_confined && reader.state == State::waiting) {
         for (const ServedGroup* group : facts_.competing_groups(group_, reader)) {
             for (const auto& [guid, writer] : group->writers) {
-                if (!writer.location.is_local) meet(reader, writer, now);
+                if (!writer.location.is_local) match_writer(reader, writer, now);
             }
         }
     }
@@ -422,14 +422,14 @@ void Delivery::begin_waiting(LateReader& reader, MonoTime now) {
     }
 }
 
-void Delivery::meet(LateReader& reader, const SourceWriter& writer, MonoTime now) {
+void Delivery::match_writer(LateReader& reader, const SourceWriter& writer, MonoTime now) {
     reader.settling.on_matched(scope(reader, now), writer);
     if (reader.state == State::waiting) reader.settling.ask(scope(reader, now), writer);
 }
 
 void Delivery::on_writer_found(const SourceWriter& writer, MonoTime now) {
     for (auto& [guid, reader] : readers_) {
-        if (reader.wants_history()) meet(reader, writer, now);
+        if (reader.wants_history()) match_writer(reader, writer, now);
     }
 }
 

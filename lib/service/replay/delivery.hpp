@@ -130,7 +130,7 @@ class Delivery {
     void await_predecessor(LateReader& reader, MonoTime now) const;
     // Keeps in the reader's record what the next run has to resolve. True: the record has changed.
     bool record_doubts(const LateReader& reader, MonoTime now);
-    void meet(LateReader& reader, const SourceWriter& writer, MonoTime now);
+    void match_writer(LateReader& reader, const SourceWriter& writer, MonoTime now);
     void begin_waiting(LateReader& reader, MonoTime now);
 
     // Whether the round that was just decided may leave the reader without some of its history.

@@ -278,7 +278,8 @@ MonoTime Delivery::start_ready(Now now) {
         }
         if (const Waiting waiting = wait_and_probe(*reader, known, now.mono);
             waiting.reason != Wait::nothing) {
-            any_waits = true;
+            // A publisher that has given a sibling no map in time is not awaited again.
+            any_waits = any_waits || waiting.reason != Wait::first_map;
             due = std::min(due, waiting.until);
             continue;
         }

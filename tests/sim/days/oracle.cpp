@@ -234,13 +234,25 @@ class DayRules {
                                         : Fault::not_covered;
     }
 
+    // The subscribers of a Cyclone DDS process get a sample together, so one joins another's wait.
+    [[nodiscard]] Duration waits_since(const EndpointLife& subscriber) const {
+        Duration since = subscriber.life.from;
+        for (const EndpointLife& other : timeline_.subscribers) {
+            if (subscriber.node.vendor == vendor::eclipse && other.process == subscriber.process &&
+                other.topic == subscriber.topic && other.qos.is_latched &&
+                subscriber.life.from < other.life.from + time_for_first_map)
+                since = std::min(since, other.life.from);
+        }
+        return since;
+    }
+
     // Whether a publisher beside the late subscriber was still to publish its first map.
     [[nodiscard]] bool is_premature(const EndpointLife& subscriber,
                                     const EndpointLife& ended,
                                     const Reception& extra) const {
         const Placement& here = subscriber.node.placement;
         if (!is_map(ended.topic) || ended.life.to + time_to_record > subscriber.life.from ||
-            extra.daemon != here.host || extra.at >= subscriber.life.from + time_for_first_map)
+            extra.daemon != here.host || extra.at >= waits_since(subscriber) + time_for_first_map)
             return false;
         return std::ranges::any_of(timeline_.publishers, [&](const EndpointLife& other) {
             return other.topic == ended.topic && other.node.placement == here &&
