@@ -108,6 +108,20 @@ void OwnerWatch::add_writer(ServedGroup& group, const SourceWriter& writer, Now 
     update(group, contest, now);
 }
 
+// No lease ends the claims of a run that the daemon has not found again since its own start.
+void OwnerWatch::end_unseen_run(ServedGroup& group, const SourceWriter& next, Now now) {
+    const auto contest = contests_.find(group.handle);
+    const auto is_run = [&](const auto& entry) { return entry.second.source == next.source; };
+    if (contest == contests_.end() || !next.data.created.valid() ||
+        std::ranges::count_if(group.writers, is_run) > 1)
+        return;
+    const WallTime ended = std::min(now.wall, to_wall_time(next.data.created));
+    contest->second.lapses.push_back({next.source, ended, Duration{1}, ended});
+    if (!lapsed_.contains(next.source) || lapsed_.at(next.source) < ended)
+        save_lapse(next.source, ended);
+    update(group, contest->second, now);
+}
+
 void OwnerWatch::remove_writer(ServedGroup& group, SourceWriter& writer, bool has_exited, Now now) {
     const auto found = contests_.find(group.handle);
     if (found == contests_.end()) return;

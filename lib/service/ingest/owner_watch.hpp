@@ -36,6 +36,8 @@ class OwnerWatch {
     void add_group(ServedGroup& group, Now now);
     void remove_group(ServedGroup& group);
     void add_writer(ServedGroup& group, const SourceWriter& writer, Now now);
+    // After add_writer(), for a persistence GUID whose stored samples are from another endpoint.
+    void end_unseen_run(ServedGroup& group, const SourceWriter& next, Now now);
     void remove_writer(ServedGroup& group, SourceWriter& writer, bool has_exited, Now now);
     // For an exited writer whose removal is deferred. Call stop_awaiting() at the exit, and
     // end_claims() once its last sample is recorded.

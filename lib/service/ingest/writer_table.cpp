@@ -226,6 +226,8 @@ void WriterTable::attach(ServedGroup& group, SourceWriter& writer, Now now) {
     parts_.recorder.begin_again(group.handle, guid);
     parts_.recorder.submit();
     owners_.add_writer(group, writer, now);
+    if (const Guid& last = sources_.of(writer.source).endpoint; last != Guid{} && last != guid)
+        owners_.end_unseen_run(group, writer, now);
     const std::uint64_t ticket = context_.next_ticket();
     resuming_.emplace(ticket, guid);
     // Until the moved samples are committed, only the group that they leave vouches for them.
