@@ -123,6 +123,11 @@ void Delivery::add_reader(LateReader added, Now now) {
         reader.siblings_until = std::max(reader.siblings_until, sibling->siblings_until);
     if (known == nullptr && may_have_overheard_history(reader, readers_))
         reader.settling.on_history_overheard();
+    // Only a discovered reader gets the samples of several groups in their order.
+    if (known == nullptr && reader.needs_repeats() && decider_for(group_, reader).has_windows() &&
+        was_undiscovered_in_round(reader, readers_) &&
+        facts_.competing_groups(group_, reader).size() > 1)
+        reader.settling.on_values_overheard();
     // Sibling readers may have begun before this one was discovered.
     if (reader.shares_position() && all_ask_for_history(readers_))
         actions_.emplace_back(action::ExpectSingleReader{});

@@ -444,6 +444,11 @@ void Delivery::share_with_siblings(const LateReader& reader) {
 void Delivery::give_numbers() {
     for (const LateReader* reader : readers_in(State::decided))
         share_with_siblings(*reader);
+    for (LateReader* reader : readers_in(State::decided)) {
+        if (reader->needs_repeats() && decider_for(group_, *reader).has_windows() &&
+            resends_beside_history(*reader, readers_))
+            reader->settling.on_values_overheard();
+    }
     action::Prepare prepare;
     for (LateReader* reader : readers_in(State::decided)) {
         rtps::ReplayShare& share = prepare.shares.emplace_back();

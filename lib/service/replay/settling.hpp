@@ -72,6 +72,8 @@ class Settling {
             "the reader was created while a reader of depth 1 in the same Cyclone DDS process was "
             "served";
     }
+    // The reader may get any of the values that are sent to a sibling, and so end with any of them.
+    void on_values_overheard() { doubts_.order.unknown_after = 0; }
     // See FormerOwners.
     void on_former_owner(MonoTime lease_end) { former_owners_.note_lease_end(lease_end); }
     void on_frame_sent(const std::string& frame, const Guid& source) { frames_[frame] = source; }

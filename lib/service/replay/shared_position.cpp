@@ -51,6 +51,21 @@ bool may_have_overheard_history(const LateReader& reader, const Siblings& reader
            });
 }
 
+bool was_undiscovered_in_round(const LateReader& reader, const Siblings& readers) {
+    return reader.shares_position() && std::ranges::any_of(readers, [&](const auto& entry) {
+               return entry.second.delivered > reader.created;
+           });
+}
+
+bool resends_beside_history(const LateReader& reader, const Siblings& readers) {
+    return reader.shares_position() && reader.request.is_resend_only &&
+           std::ranges::any_of(readers, [&](const auto& entry) {
+               const LateReader& sibling = entry.second;
+               return sibling.state == LateReader::State::decided &&
+                      !sibling.decision.owed.without(reader.decision.owed).empty();
+           });
+}
+
 ArrivalSet reserved_for_siblings(const LateReader& reader) {
     // Each range takes space in the record of the process's sequence numbers.
     constexpr std::size_t most_ranges = 256;

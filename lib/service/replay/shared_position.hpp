@@ -27,6 +27,11 @@ using Siblings = std::map<Guid, LateReader>;  // the readers of one delivery
 // Whether the new reader may have taken the smaller history of such a sibling for its own. It then
 // shares the position, and the sibling's GAP takes the rest of its history from it.
 [[nodiscard]] bool may_have_overheard_history(const LateReader& reader, const Siblings& readers);
+// Whether a sibling's round has ended between the new reader's creation and its discovery.
+[[nodiscard]] bool was_undiscovered_in_round(const LateReader& reader, const Siblings& readers);
+// Whether the resend begins together with a sibling's larger history. No barrier separates readers
+// that begin together, so the reader takes those samples that arrive before its GAP.
+[[nodiscard]] bool resends_beside_history(const LateReader& reader, const Siblings& readers);
 // The arrivals to number together with the reader's own. A deeper sibling that is not discovered
 // yet then holds back what it overhears until it has the older samples. Empty: no more than its
 // own.

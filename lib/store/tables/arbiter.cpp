@@ -138,6 +138,10 @@ bool Arbiter::outdates(const SampleIndex::Entry& stored, const Candidate& sample
     if (!holds_value(stored.flags) && !disposes(stored.flags)) return false;
     const SourceWriter& writer = group_.writers[sample.writer];
     const SourceWriter& other = group_.writers[logs_[stored.log]->writer];
+    // A copy can arrive before the writer's own samples show that it has restarted its numbers.
+    if (is_by_source(group_) && &other == &writer && stored.number == sample.entry->number &&
+        stored.source_timestamp == written)
+        return true;
     // A reader of the writer gets its samples in their own order; see is_overtaken().
     if (&other == &writer && stored.number > sample.entry->number && !keeps_last(sample))
         return false;

@@ -32,7 +32,7 @@ void add_owed(const store::ListedSample& sample, const Round& round, Decision& d
     const WriterState& writer = round.writer(sample.id.writer);
     if (round.follows_heard_value(sample)) decision.unordered_after = 0;
     if (writer.ended_unseen) decision.unverified = sample.id.writer;
-    if (sample.arrival > writer.restarted_after) decision.late.note(sample);
+    decision.late.note(sample, sample.arrival <= writer.restarted_after);
 }
 
 void add_repeat(const store::ListedSample& sample, const Round& round, Decision& decision) {

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 #include <vector>
 
 namespace durability::service {
@@ -18,9 +19,9 @@ class LateSamples {
         Arrival successor{0};  // the first arrival of the source with a higher number
     };
 
-    // For each sample, in arrival order.
-    void note(const store::ListedSample& sample) {
-        Source& source = sources_[sample.id.writer];
+    // For each sample, in arrival order. `precedes_restart`: its writer has begun its numbers anew.
+    void note(const store::ListedSample& sample, bool precedes_restart) {
+        Source& source = sources_[{sample.id.writer, precedes_restart}];
         const SequenceNumber number = sample.id.number;
         if (number > next(source.last))
             source.gaps.push_back({number, sample.arrival, sample.source_timestamp});
@@ -47,7 +48,7 @@ class LateSamples {
         SequenceNumber last{};
         std::vector<GapEnd> gaps;  // ascending
     };
-    std::map<Guid, Source> sources_;
+    std::map<std::pair<Guid, bool>, Source> sources_;
     std::vector<Entry> late_;
 };
 
