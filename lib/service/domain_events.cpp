@@ -234,6 +234,8 @@ void DomainService::on_ingest_event(const participant::ParticipantEvent& event, 
         }
     } else if (const auto* gone = std::get_if<discovery::ParticipantLost>(&event)) {
         ingest_->on_participant_lost(*gone);
+        if (gone->reason == discovery::LossReason::lease_expired && !gone->may_have_exited)
+            ingest_->writers().retire_expired(gone->prefix, now);
         launches_->on_lost(*gone, now.mono);
         replay_->wake_waiting();
         graph_->on_participant_lost(gone->prefix);

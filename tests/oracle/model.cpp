@@ -160,12 +160,16 @@ bool Model::may_be_lost_waiting(std::size_t operation) const {
     if (!scenario.topic.is_exclusive || second == outages.begin() || second == outages.end())
         return false;
     const Period first = *std::prev(second);
-    const Time last_chance =
-        std::min(record_of_writer(operation).life.to, held_until(*this, operation));
+    Time last_chance = std::min(record_of_writer(operation).life.to, held_until(*this, operation));
+    if (writer_of(operation).forgets_acknowledged() && second->from + daemon_lease < second->to)
+        last_chance = std::min(last_chance, second->from + daemon_lease);
     if (second->from > first.to + longest_lease || last_chance > second->to + time_to_rediscover)
         return false;
     for (std::size_t earlier = 0; earlier < operation; ++earlier) {
-        if (written(earlier) < first.from && record_of_writer(earlier).life.to < first.to &&
+        const bool is_cut_off = is_behind_link(writer_of(earlier)) &&
+                                any_overlaps(outcome.link_down, {first.to, first.to});
+        if (written(earlier) < first.from &&
+            (record_of_writer(earlier).life.to < first.to || is_cut_off) &&
             !is_gone(scenario.operations[earlier].writer, first.from))
             return true;
     }

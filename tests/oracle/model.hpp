@@ -75,7 +75,8 @@ class Model {
     // Whether the operation passes OWNERSHIP.
     [[nodiscard]] Answer is_of_owner(std::size_t operation) const;
     // Whether the operation came between two outages of the daemon, while another EXCLUSIVE writer
-    // that had ended unseen might still have returned, and its writer did not hold it beyond them.
+    // that had ended unseen or was cut off might still have returned, and its writer did not hold
+    // it beyond them.
     [[nodiscard]] bool may_be_lost_waiting(std::size_t operation) const;
     // Whether the deletion of its writer disposes the value.
     [[nodiscard]] Answer is_autodisposed(std::size_t value) const;

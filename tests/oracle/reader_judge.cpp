@@ -13,6 +13,8 @@ using namespace std::chrono_literals;
 constexpr Time delivery_time = 100ms;
 // A reader still takes a crashed writer for the owner for at most this time.
 constexpr Time owner_lease = 20s;
+// The daemon waits this long for a writer's answer to a probe.
+constexpr Time time_to_answer = 2s;
 // A Cyclone DDS lease may have begun some seconds before the crash.
 constexpr Time whole_lease = 10s;
 constexpr Time shortest_lease = 6s;
@@ -367,6 +369,35 @@ class ReaderJudge {
                may_have_missed_newer(newer);
     }
 
+    // When the repeat behind the daemon's older value is due. The daemon first probes all writers,
+    // and waits for one that has crashed.
+    [[nodiscard]] Time repeat_due(const Sample& older) const {
+        const bool awaits_crashed =
+            std::ranges::any_of(model_.outcome.writers, [&](const WriterRecord& writer) {
+                return writer.has_crashed && writer.life.to <= older.at + delivery_time &&
+                       older.at < writer.life.to + owner_lease;
+            });
+        return older.at + 2 * delivery_time + 4 * model_.scenario.link_delay +
+               (awaits_crashed ? time_to_answer : Time{});
+    }
+
+    // The end of a downtime that has prevented that repeat.
+    [[nodiscard]] std::optional<Time> restart_before_repeat(const Sample& older) const {
+        const Period repair{older.at - model_.scenario.link_delay, repeat_due(older)};
+        for (const Period& down : model_.outcome.daemon_down) {
+            if (repair.overlaps({down.from, down.from})) return down.to;
+        }
+        return std::nullopt;
+    }
+
+    // The daemon returns from that downtime to a failed link, behind which a writer ends unheard.
+    [[nodiscard]] bool is_repeat_lost_behind_link(const Sample& older, std::size_t newer) const {
+        const std::optional<Time> restart = restart_before_repeat(older);
+        const auto hides = [&](const Period& down) { return down.overlaps({*restart, *restart}); };
+        return restart && reader_.is_remote &&
+               std::ranges::any_of(model_.outcome.link_down, hides) && may_have_missed_newer(newer);
+    }
+
     // The missed value was written between the daemon's older value and the repeat that this needs.
     // Nothing tells the daemon whether the reader has got it, and without it the repeat is due.
     [[nodiscard]] bool is_written_before_repeat(const Sample& repeat, std::size_t missed) const {
@@ -377,7 +408,8 @@ class ReaderJudge {
             return had_value && one.sender == Sender::daemon && rank(one) < rank(repeat) &&
                    model_.instance_of(one.operation) == model_.instance_of(missed) &&
                    one.at < model_.written(missed) + model_.scenario.link_delay &&
-                   repeat.at < one.at + repair;
+                   (repeat.at < one.at + repair ||
+                    model_.written(missed) < restart_before_repeat(one));
         });
     }
 
@@ -425,7 +457,8 @@ class ReaderJudge {
             cause = Cause::received_in_that_order;
         } else if (may_seem_out_of_reach(newer)) {
             cause = Cause::seemed_confined;
-        } else if (is_repeat_interrupted(older, newer) || is_repeat_cut_off(older, newer)) {
+        } else if (is_repeat_interrupted(older, newer) || is_repeat_cut_off(older, newer) ||
+                   is_repeat_lost_behind_link(older, newer)) {
             cause = Cause::missed_newer;
         }
         return cause;

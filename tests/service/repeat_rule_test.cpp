@@ -36,6 +36,17 @@ std::string reasons_that_repeat(void (*change)(Scene&)) {
     return reasons;
 }
 
+TEST_CASE("a repeat that a restart and a failed link have prevented is reported") {
+    Scene scene;
+    scene.input.gaps = {.unheard_after = 12, .is_behind_link = true};
+    scene.order().unknown_after = 5;
+    const bool is_interrupted = GENERATE(true, false);
+    scene.order().unknown_through = is_interrupted ? 12 : 11;
+    const Decision decision = scene.input.search(scene.stored);
+    CHECK(decision.repeats.empty());
+    CHECK(decision.unverified.has_value() == is_interrupted);
+}
+
 TEST_CASE("each reason for a repeat has its exceptions") {
     struct Row {
         const char* what;

@@ -213,6 +213,7 @@ TEST_CASE("robot days: kept topics outlast every end, and the newest value comes
     CHECK(seeds_by_fault["unseen_end"].size() <= 1 + played / 50);
     CHECK(seeds_by_fault["unverified_order"].size() <= 1 + played / 200);
     CHECK(seeds_by_fault["concurrent"].size() <= 1 + played / 1'000);
+    CHECK(seeds_by_fault["overheard"].size() <= 1 + played / 5'000);
 }
 
 TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "[days]") {
@@ -250,6 +251,8 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"a map's publisher outlives a crashed remote one, and then crashes too", 550158429},
         {"after a restart, a subscriber that another daemon has served seems confined", 115722885},
         {"two subscribers of one process wait for a publisher's first map", 544941422},
+        {"a subscriber starts just after a publisher's crash and its confined restart", 39726027},
+        {"a node creates a VOLATILE subscriber while a resend is in flight", 39725858},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

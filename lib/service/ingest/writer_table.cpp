@@ -77,6 +77,15 @@ store::WriterResumed with_earlier_runs(store::WriterResumed stored,
     return stored;
 }
 
+// Whether the run that has written last has ended, and only the leases of earlier runs remain.
+bool has_last_run_ended(const PublisherLife& life, const ServedGroup& group, const Guid& source) {
+    return std::ranges::all_of(group.writers, [&](const auto& entry) {
+        const auto& [guid, writer] = entry;
+        return writer.source != source ||
+               (guid != life.publisher.endpoint && writer.appeared < life.ended);
+    });
+}
+
 // See store::WriterGone::earlier_runs. A restart that holds nothing has not shown its numbers yet.
 std::map<Guid, Arrival> earlier_runs(const participant::Participant& ingest,
                                      const SourceTable& sources,
@@ -86,9 +95,10 @@ std::map<Guid, Arrival> earlier_runs(const participant::Participant& ingest,
         if (writer.source == guid) continue;
         const auto status = ingest.writer_status(guid);
         const bool is_empty = status && status->heartbeat_seen && status->announced_last.value == 0;
+        const PublisherLife& life = sources.life_of(writer.source);
+        const bool holds_nothing = is_empty || has_last_run_ended(life, group, writer.source);
         Arrival& last = runs[writer.source];
-        last = std::max(last,
-                        is_empty ? store::max_arrival : sources.of(writer.source).restarted_after);
+        last = std::max(last, holds_nothing ? store::max_arrival : life.publisher.restarted_after);
     }
     return runs;
 }
@@ -785,6 +795,17 @@ void WriterTable::retire_covered(const GuidPrefix& absent, Now now) {
         const std::string topic = sources_.life_of(source).topic;
         for (ServedGroup* group : context_.groups.of_topic(topic)) {
             if (group->policy.is_cover()) retire_returning(*group, source, now);
+        }
+    }
+}
+
+// Otherwise the next run would take these writers for ones that have ended during its downtime.
+void WriterTable::retire_expired(const GuidPrefix& lost, Now now) {
+    for (const Guid& source : sources_.sources_of(lost)) {
+        if (!sources_.of(source).location.is_local) continue;
+        const std::string topic = sources_.life_of(source).topic;
+        for (ServedGroup* group : context_.groups.of_topic(topic)) {
+            if (!group->policy.is_cover()) retire_returning(*group, source, now);
         }
     }
 }

@@ -114,6 +114,8 @@ class WriterTable {
     void retire_absent(ServedGroup& group, Now now);
     // The same under crash cover, for the writers of a participant that is known to be gone.
     void retire_covered(const GuidPrefix& absent, Now now);
+    // The same for the other groups, when the lease of a remembered local participant has expired.
+    void retire_expired(const GuidPrefix& lost, Now now);
     void on_forgotten(const store::WriterForgotten& forgotten);
     // Forgets the writers that no group knows, such as those of memory topics after a reboot.
     void forget_unknown();

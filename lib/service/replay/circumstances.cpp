@@ -165,7 +165,8 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
 
     // A round that may send a value also waits for undiscovered writers. The correction of an older
     // value that the daemon has sent is too urgent to wait for the reader's link.
-    const bool sends_value = may_be_outdated || (is_resend && wants_newest(group, reader));
+    const bool may_repeat = is_resend || !reader.settling.doubts().order.competing.empty();
+    const bool sends_value = may_be_outdated || (may_repeat && wants_newest(group, reader));
     if (sends_value) result.new_writers_until = new_writers_until(scope);
     // A log can also overwrite a value at a KEEP_LAST reader.
     const bool keeps_last = reader.rule.kind != OrderingRule::Kind::log && !reader.is_daemon();

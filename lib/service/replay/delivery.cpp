@@ -18,6 +18,9 @@ constexpr std::string_view served_before = "another reader of its process was se
 constexpr std::string_view cure_of_late_comer =
     "let the reader request TRANSIENT_LOCAL, or set compatibility.spdp_vendor: cyclonedds";
 
+constexpr std::string_view resend_overheard =
+    "a new VOLATILE reader may have received a resend to another reader of its process";
+
 constexpr std::string_view other_type =
     "the stored messages have another ROS 2 type hash than the subscriber, which would misread "
     "them";
@@ -80,6 +83,21 @@ void Delivery::refuse(LateReader& reader, std::string_view reason, std::string_v
     serve_nothing(reader, std::string(reason));
 }
 
+void Delivery::report_unverified(const LateReader& reader,
+                                 const std::optional<Guid>& writer,
+                                 std::string_view effect,
+                                 Now now) {
+    // Each effect has its own rate limit, so that none suppresses another.
+    context_.report(make_event(EventKind::OrderUnverified,
+                               {{"topic", reader.data.topic},
+                                {"writer", writer ? to_string(*writer) : "unknown"},
+                                {"delay", "unknown"},
+                                {"effect", std::string(effect)},
+                                {"cure", "publish the current value again"}}),
+                    writer ? reader.data.topic : fmt::format("{} {}", reader.data.topic, effect),
+                    now);
+}
+
 void Delivery::check_invariants() const {
     for (const auto& [guid, reader] : readers_) {
         invariant(reader.wants_history() ||
@@ -102,6 +120,8 @@ void Delivery::add_reader(LateReader added, Now now) {
     if (reader.has_other_type && reader.data.qos.durability != DurabilityKind::volatile_)
         return refuse(reader, other_type, cure_of_other_type, now);
     if (!reader.wants_history()) {
+        if (may_have_overheard_resend(reader, readers_))
+            report_unverified(reader, {}, resend_overheard, now);
         reader.cure = "to get history, let the reader request TRANSIENT_LOCAL";
         return serve_nothing(reader, "requests VOLATILE");
     }

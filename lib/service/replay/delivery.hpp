@@ -114,6 +114,10 @@ class Delivery {
     }
     void note_progress(const LateReader& reader);
     void refuse(LateReader& reader, std::string_view reason, std::string_view cure, Now now);
+    void report_unverified(const LateReader& reader,
+                           const std::optional<Guid>& writer,
+                           std::string_view effect,
+                           Now now);
     [[nodiscard]] ReaderScope scope(const LateReader& reader, MonoTime now) const {
         return {reader, group_, facts_, progress_, context_.timing(), now};
     }

@@ -55,15 +55,6 @@ Arrival unjudged_newer_after(const LateReader& reader) {
     return input.range().last;
 }
 
-Event order_unverified(const LateReader& reader, std::string writer, std::string effect) {
-    return make_event(EventKind::OrderUnverified,
-                      {{"topic", reader.data.topic},
-                       {"writer", std::move(writer)},
-                       {"delay", "unknown"},
-                       {"effect", std::move(effect)},
-                       {"cure", "publish the current value again"}});
-}
-
 }  // namespace
 
 MonoTime Delivery::step(Now now) {
@@ -382,19 +373,16 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
     for (const auto& [source, arrivals] : decision.promised)
         reader.settling.rely_on(scope(reader, now.mono), source, arrivals.first(), is_large);
     if (decision.unverified && reader.rule.kind != OrderingRule::Kind::log) {
-        const Event event =
-            order_unverified(reader,
-                             to_string(*decision.unverified),
-                             "a reader may have had a newer value that the daemon has missed");
-        context_.report(event, reader.data.topic, now);
+        report_unverified(reader,
+                          decision.unverified,
+                          "a reader may have had a newer value that the daemon has missed",
+                          now);
     } else if (decision.has_history && wants_newest(group_, reader) &&
                facts_.expects_writers(reader, reader.waiting_since - Timing::unreachable)) {
-        const Event event = order_unverified(
-            reader,
-            "unknown",
-            "a new node that has not announced its writers may have a newer value");
-        // This event has its own rate limit, so that it suppresses no event that names a writer.
-        context_.report(event, reader.data.topic + " unknown", now);
+        report_unverified(reader,
+                          {},
+                          "a new node that has not announced its writers may have a newer value",
+                          now);
     }
     reader.round.end_search();
     count_resent(reader, decision.resent);

@@ -3,6 +3,13 @@
 #include <algorithm>
 
 namespace durability::service {
+namespace {
+
+bool was_served_since(const LateReader& sibling, MonoTime time) {
+    return sibling.state == LateReader::State::sending || sibling.delivered > time;
+}
+
+}  // namespace
 
 bool all_ask_for_history(const Siblings& readers) {
     return std::ranges::all_of(readers, [](const auto& entry) {
@@ -46,14 +53,19 @@ bool may_have_overheard_history(const LateReader& reader, const Siblings& reader
     return reader.shares_position() && !reader.rule.drops_older() &&
            std::ranges::any_of(readers, [&](const auto& entry) {
                const LateReader& sibling = entry.second;
-               return sibling.rule.drops_older() && (sibling.state == LateReader::State::sending ||
-                                                     sibling.delivered > reader.created);
+               return sibling.rule.drops_older() && was_served_since(sibling, reader.created);
            });
 }
 
 bool was_undiscovered_in_round(const LateReader& reader, const Siblings& readers) {
     return reader.shares_position() && std::ranges::any_of(readers, [&](const auto& entry) {
                return entry.second.delivered > reader.created;
+           });
+}
+
+bool may_have_overheard_resend(const LateReader& reader, const Siblings& readers) {
+    return reader.shares_position() && std::ranges::any_of(readers, [&](const auto& entry) {
+               return entry.second.resent > 0 && was_served_since(entry.second, reader.created);
            });
 }
 

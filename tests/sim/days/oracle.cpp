@@ -104,6 +104,16 @@ void refuse_excuses_for_commands(const Plan& plan, std::vector<Finding>& finding
     }
 }
 
+void refuse_unreported_resends(const Plan& plan,
+                               const Trace& with,
+                               std::vector<Finding>& findings) {
+    for (Finding& finding : findings) {
+        if (finding.fault == Fault::overheard &&
+            !with.overheard_resends.contains("rt" + plan.subscribers[finding.subscriber].topic))
+            finding.fault = Fault::to_volatile;
+    }
+}
+
 // The rules of crash cover or of kept topics, applied to one day.
 class DayRules {
   public:
@@ -128,7 +138,9 @@ class DayRules {
         const EndpointLife& publisher = timeline_.publishers[original.publisher];
         if (publisher.topic != subscriber.topic || !is_part_of(extra.message, original.content))
             return Fault::invented;
-        if (!subscriber.qos.is_latched) return Fault::to_volatile;
+        if (!subscriber.qos.is_latched)
+            return is_overheard(subscriber, publisher, extra) ? Fault::overheard
+                                                              : Fault::to_volatile;
         if (!could_discover(subscriber, publisher)) return Fault::bridged;
         if (is_kept_) return check_kept(subscriber, publisher, received, index);
         if (publisher.node.is_tool()) return Fault::of_tool;
@@ -232,6 +244,22 @@ class DayRules {
             return Fault::superseded;
         return publisher.qos.is_latched ? check_order(subscriber, publisher, received, index)
                                         : Fault::not_covered;
+    }
+
+    // Whether the message was sent to a sibling before the announcement of `subscriber` could reach
+    // the daemon. Only a sibling that has met the publisher gets a resend.
+    [[nodiscard]] bool is_overheard(const EndpointLife& subscriber,
+                                    const EndpointLife& publisher,
+                                    const Reception& extra) const {
+        const Duration delay =
+            extra.daemon == subscriber.node.placement.host ? Duration{} : plan_.link_delay;
+        if (!is_kept_ || subscriber.node.vendor != vendor::eclipse ||
+            extra.at > subscriber.life.from + 2 * delay + time_in_flight)
+            return false;
+        return std::ranges::any_of(timeline_.subscribers, [&](const EndpointLife& other) {
+            return other.process == subscriber.process && other.topic == subscriber.topic &&
+                   other.qos.is_latched && other.life.overlaps(publisher.life);
+        });
     }
 
     // The subscribers of a Cyclone DDS process get a sample together, so one joins another's wait.
@@ -630,6 +658,7 @@ std::vector<Finding> judge(const Plan& plan, const Trace& without, const Trace& 
                 findings.push_back({*fault, subscriber, received[index].message});
         }
     }
+    refuse_unreported_resends(plan, with, findings);
     if (rules == Rules::crash_cover) refuse_excuses_for_commands(plan, findings);
     for (const DueValue& due : due_values(plan, timeline, rules)) {
         const bool arrived =

@@ -120,9 +120,12 @@ class DayPlayer {
     void take_events(std::size_t host) {
         if (!world_.has_daemon(host)) return;
         for (const Event& event : world_.daemon(host).events()) {
+            if (event.kind != EventKind::OrderUnverified) continue;
+            const std::string& topic = event.fields.front().second;
             // An event that names no writer excuses no wrong order.
-            if (event.kind == EventKind::OrderUnverified && event.fields.at(1).second != "unknown")
-                trace_.unverified_orders.insert(event.fields.front().second);
+            if (event.fields.at(1).second != "unknown") trace_.unverified_orders.insert(topic);
+            if (event.fields.at(3).second.find("VOLATILE") != std::string::npos)
+                trace_.overheard_resends.insert(topic);
         }
     }
 

@@ -23,6 +23,7 @@ struct Trace {
     std::vector<Step> steps;
     std::vector<std::vector<Reception>> received;  // by subscriber
     std::set<std::string> unverified_orders{};     // the topics of OrderUnverified events
+    std::set<std::string> overheard_resends{};     // of those that concern a VOLATILE subscriber
     friend bool operator==(const Trace&, const Trace&) = default;
 };
 

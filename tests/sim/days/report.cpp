@@ -143,6 +143,8 @@ std::string_view fault_name(Fault fault) {
             return "resent";
         case Fault::unverified_order:
             return "unverified_order";
+        case Fault::overheard:
+            return "overheard";
         case Fault::concurrent:
             return "concurrent";
         case Fault::unseen_newer:

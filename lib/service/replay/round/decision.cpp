@@ -69,7 +69,11 @@ void add_skipped(const store::ListedSample& sample,
             std::max(lack.through, SequenceNumber{sample.id.number.value + sample.run - 1});
     }
     if (verdict == Verdict::superseded) decision.superseded.add(arrivals_of(sample));
-    if (verdict == Verdict::deferred) add_deferred(sample, round, decision);
+    if (verdict == Verdict::deferred) {
+        add_deferred(sample, round, decision);
+    } else if (is_repeat_withheld(sample, round)) {
+        decision.unverified = sample.id.writer;
+    }
     if (verdict != Verdict::live_writer) return;
     const Guid& sender = *round.live_sender(sample);
     if (const WriterShare* share = input.share(sender); share != nullptr && share->is_sent) return;

@@ -34,7 +34,7 @@ struct Decision {
     // Only later arrivals can be newer than an owed sample and reach the reader before it.
     Arrival unordered_after{store::max_arrival};
     bool has_history{false};         // more than repeats is owed
-    std::optional<Guid> unverified;  // a source of `owed` that an unrecorded sample may outdate
+    std::optional<Guid> unverified;  // a source whose order against a missed sample is unknown
 
     [[nodiscard]] std::uint64_t count(Verdict verdict) const {
         return counts.at(static_cast<std::size_t>(verdict));

@@ -21,7 +21,7 @@ class RepeatCheck {
     // The reasons are in descending order of evidence. The weaker the evidence, the smaller
     // the risk that a repeat may take of overwriting a value that the store lacks.
     [[nodiscard]] bool needs_repeat() const {
-        if (!is_newest_value() || !may_be_sent() || is_safe_from_older_values()) return false;
+        if (!is_exposed()) return false;
         const bool risks_missed = may_overwrite_missed(sample_, round_);
         // In a log, the missed value has made the instance alive.
         if (risks_missed && rule_.kind == OrderingRule::Kind::log && value_.is_dispose)
@@ -45,7 +45,16 @@ class RepeatCheck {
         });
     }
 
+    [[nodiscard]] bool is_withheld() const {
+        return is_in_interrupted_check() && is_exposed() && daemon_may_have_sent_older();
+    }
+
   private:
+    // Whether an older value could replace the sample at the reader, and a repeat could restore it.
+    [[nodiscard]] bool is_exposed() const {
+        return is_newest_value() && may_be_sent() && !is_safe_from_older_values();
+    }
+
     template <class Test>
     [[nodiscard]] bool instance_has(const Test& test) const {
         return round_.newest().has(sample_.instance, test);
@@ -149,6 +158,12 @@ bool needs_repeat(const store::ListedSample& sample, const Round& round) {
     const RoundInput& input = round.input();
     return has_instance && (input.repeats_at_once || !input.reader.doubts.order.empty()) &&
            RepeatCheck(sample, round).needs_repeat();
+}
+
+bool is_repeat_withheld(const store::ListedSample& sample, const Round& round) {
+    return sample.instance != 0 &&
+           round.input().reader.doubts.order.unknown_after < sample.arrival &&
+           RepeatCheck(sample, round).is_withheld();
 }
 
 }  // namespace durability::service
