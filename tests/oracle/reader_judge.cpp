@@ -203,10 +203,21 @@ class ReaderJudge {
                std::ranges::none_of(record_.samples, is_of_other);
     }
 
-    // Whether the daemon cannot have seen the reader together with the operation's writer.
+    // How long a round that begins at that time may wait for the answer of a crashed writer.
+    [[nodiscard]] Time wait_for_crashed(Time time) const {
+        const bool seems_alive =
+            std::ranges::any_of(model_.outcome.writers, [&](const WriterRecord& writer) {
+                return writer.has_crashed && writer.life.to <= time + delivery_time &&
+                       time < writer.life.to + owner_lease;
+            });
+        return seems_alive ? time_to_answer : Time{};
+    }
+
+    // Whether the daemon cannot have served the reader beside the operation's writer.
     [[nodiscard]] bool is_new_to_daemon(std::size_t operation) const {
         const Time met = std::max(record_.started, model_.record_of_writer(operation).life.from);
-        return !model_.is_in_view(reader_, {met, met + 1s}) ||
+        const Time first_round = record_.started + wait_for_crashed(record_.started);
+        return !model_.is_in_view(reader_, {met, std::max(met + 1s, first_round)}) ||
                !model_.is_in_view(model_.writer_of(operation), {met, met + 1s}) ||
                model_.record_of_writer(operation).life.to < met + 1s;
     }
@@ -369,21 +380,11 @@ class ReaderJudge {
                may_have_missed_newer(newer);
     }
 
-    // When the repeat behind the daemon's older value is due. The daemon first probes all writers,
-    // and waits for one that has crashed.
-    [[nodiscard]] Time repeat_due(const Sample& older) const {
-        const bool awaits_crashed =
-            std::ranges::any_of(model_.outcome.writers, [&](const WriterRecord& writer) {
-                return writer.has_crashed && writer.life.to <= older.at + delivery_time &&
-                       older.at < writer.life.to + owner_lease;
-            });
-        return older.at + 2 * delivery_time + 4 * model_.scenario.link_delay +
-               (awaits_crashed ? time_to_answer : Time{});
-    }
-
-    // The end of a downtime that has prevented that repeat.
+    // The end of a downtime that has prevented the repeat behind the daemon's older value.
     [[nodiscard]] std::optional<Time> restart_before_repeat(const Sample& older) const {
-        const Period repair{older.at - model_.scenario.link_delay, repeat_due(older)};
+        const Time delay = model_.scenario.link_delay;
+        const Period repair{older.at - delay,
+                            older.at + 2 * delivery_time + 4 * delay + wait_for_crashed(older.at)};
         for (const Period& down : model_.outcome.daemon_down) {
             if (repair.overlaps({down.from, down.from})) return down.to;
         }

@@ -65,6 +65,21 @@ TEST_CASE("a reader that is found long after its creation waits for the writers 
               .empty());
 }
 
+TEST_CASE("a waiting reader gets no value over that of a matched writer that has ended unseen") {
+    CHECK(replayed(R"(
+        topic depth=1
+        3.329 w0 starts fast_dds transient
+        3.723 w0 writes 0
+        3.735 w0 crashes
+        3.797 w1 starts transient
+        4.742 r0 starts
+        6.560 daemon stops
+        6.888 w1 writes 0
+        6.894 w1 crashes
+        6.898 daemon starts)")
+              .empty());
+}
+
 TEST_CASE("a reader that had seemed confined gets the value of another host") {
     CHECK(replayed(R"(
         topic depth=1 rule

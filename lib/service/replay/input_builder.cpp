@@ -53,6 +53,7 @@ void add_unheard(const ReaderScope& scope, RoundInput& input) {
     }
     if (!until) return;
     input.reader.left_at = reader.request.left_at;
+    input.gaps.was_matched = reader.settling.unheard().has_writer_of_last_run();
     input.gaps.unheard_after = std::max(scope.progress.arrival_at(*until), input.backlog.last);
     // A writer that has not answered since the outage may have replaced its own values.
     const auto& unanswered = reader.settling.unheard().unanswered();

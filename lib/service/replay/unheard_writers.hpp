@@ -66,6 +66,11 @@ class UnheardWriters {
         return std::ranges::any_of(
             unanswered_, [this](const auto& one) { return !unlocated_.contains(one.first); });
     }
+    // Whether one of them was matched with the reader, without samples, in the daemon's last run.
+    [[nodiscard]] bool has_writer_of_last_run() const {
+        return std::ranges::any_of(
+            unanswered_, [this](const auto& one) { return unlocated_.contains(one.first); });
+    }
     // The end of the last outage after which a writer has not answered. min(): all have.
     [[nodiscard]] MonoTime link_returned() const { return latest(unanswered_); }
 

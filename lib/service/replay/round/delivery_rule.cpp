@@ -13,12 +13,12 @@ bool may_overwrite_unstored(const store::ListedSample& sample, const Round& roun
         return round.writer(value.id.writer).was_beside_reader;
     };
     // An unseen end is no proof of a newer value, so it does not stop the reader's first history.
-    // A stored value of a writer beside the reader is such a proof.
-    const bool is_first_history = reader.misses(sample) && !round.is_doubted(sample) &&
-                                  sample.arrival <= reader.left_at &&
-                                  !round.writer(sample.id.writer).was_beside_reader &&
-                                  (round.input().gaps.unheard_after == 0 ||
-                                   !round.newest().has(sample.instance, was_beside_reader));
+    // A stored value of a writer beside the reader is such a proof, and a known match comes close.
+    const bool is_first_history =
+        reader.misses(sample) && !round.is_doubted(sample) && sample.arrival <= reader.left_at &&
+        !round.input().gaps.was_matched && !round.writer(sample.id.writer).was_beside_reader &&
+        (round.input().gaps.unheard_after == 0 ||
+         !round.newest().has(sample.instance, was_beside_reader));
     return may_overwrite_missed(sample, round) ||
            (!is_first_history && may_overwrite_unheard(sample, round));
 }

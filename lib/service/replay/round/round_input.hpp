@@ -113,6 +113,7 @@ struct StoreGaps {
     // A writer that ended unseen may have replaced the values up to this arrival. 0: none.
     Arrival unheard_after{0};
     bool is_behind_link{false};         // that writer was cut off together with the reader
+    bool was_matched{false};            // the daemon's last run saw that writer match the reader
     bool has_unrecorded_writer{false};  // which matches the reader
     bool evicts{false};                 // a contract of the topic is KEEP_LAST
     // The live writers of other groups, whose history may hold values that the store has evicted.
