@@ -156,7 +156,10 @@ bool Model::may_be_lost_waiting(std::size_t operation) const {
     if (scenario.topic.is_exclusive && !outcome.operations[operation].is_held &&
         std::ranges::adjacent_find(outages, is_short_run) != outages.end())
         return true;
-    const auto second = std::ranges::upper_bound(outages, written(operation), {}, &Period::from);
+    // A sample that is in flight at a stop reaches the daemon in its next run.
+    auto second = std::ranges::upper_bound(outages, written(operation), {}, &Period::from);
+    const Time arrives = written(operation) + scenario.link_delay + 1ms;
+    if (second != outages.end() && second->from <= arrives) ++second;
     if (!scenario.topic.is_exclusive || second == outages.begin() || second == outages.end())
         return false;
     const Period first = *std::prev(second);

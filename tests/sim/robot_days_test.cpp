@@ -253,6 +253,8 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"two subscribers of one process wait for a publisher's first map", 544941422},
         {"a subscriber starts just after a publisher's crash and its confined restart", 39726027},
         {"a node creates a VOLATILE subscriber while a resend is in flight", 39725858},
+        {"a node inherits a frame from two of its earlier runs", 527874751},
+        {"a silent publisher's map is older than one that a survivor has replaced", 527875059},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

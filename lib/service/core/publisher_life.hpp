@@ -31,6 +31,8 @@ struct PublisherLife {
     // The order in which the daemon learned of ends and of answers to probes. 0: not in this run.
     std::uint64_t end_order{0};
     std::uint64_t answer_order{0};  // only on a kept map
+    // Likewise for the first probe that it has not answered. 0: it has answered all, or has exited.
+    std::uint64_t probe_order{0};
 };
 
 }  // namespace durability::service

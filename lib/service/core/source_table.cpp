@@ -205,9 +205,15 @@ void SourceTable::on_alive(const ServedGroup& group,
     });
 }
 
+void SourceTable::probe(const Guid& source) {
+    changes_.probes.push_back(source);
+    if (life_of(source).probe_order == 0) lives_.at(source).probe_order = ++last_order_;
+}
+
 void SourceTable::on_answered(const ServedGroup& group, const Guid& source) {
     if (!invariant(of(source).is_live(), "a source that answers is live")) return;
     lives_.at(source).answer_order = ++last_order_;
+    lives_.at(source).probe_order = 0;
     changes_.topics.insert(group.meta.key.topic);
 }
 
@@ -222,6 +228,7 @@ bool SourceTable::on_end(ServedGroup& group,
     PublisherLife& life = lives_.at(source);
     last_heard = life.ended = std::max(life.ended, last_heard);
     life.end_order = ++last_order_;
+    if (end == Publisher::End::exit) life.probe_order = 0;
     group.restarts.note_run(ending_of(source).name, life.appeared, last_heard);
     const bool may_have_exited = end == Publisher::End::crash && last_heard < deaf_until_ &&
                                  of(source).location.is_on_this_machine();

@@ -6,6 +6,7 @@
 //   live        discovered, and within its lease                   x                none
 //   returning   stored as not retired, and not discovered yet                x      as stored
 //   silent      still listed by discovery, but its port is closed  x                crash
+//               or only its crashed earlier runs are listed        x                any but none
 //   ended       deleted, or past its lease                                          any but none
 //
 //                add_writer()           on_end()
@@ -75,6 +76,8 @@ class SourceTable {
     bool stop_awaiting(ServedGroup& group, const Guid& source);
     // The writer was discovered, or has answered. `seen` has its location and names.
     void on_alive(const ServedGroup& group, const SourceWriter& writer, const Publisher& seen);
+    // Requests a probe, and sets PublisherLife::probe_order.
+    void probe(const Guid& source);
     // Sets PublisherLife::answer_order. The source is live.
     void on_answered(const ServedGroup& group, const Guid& source);
     // False: the source has no row, or its end was known.

@@ -77,12 +77,13 @@ store::WriterResumed with_earlier_runs(store::WriterResumed stored,
     return stored;
 }
 
-// Whether the run that has written last has ended, and only the leases of earlier runs remain.
-bool has_last_run_ended(const PublisherLife& life, const ServedGroup& group, const Guid& source) {
+// Whether the writer's program ends with it. Its crashed earlier runs may still have their leases.
+bool is_last_run(const SourceTable& sources, const ServedGroup& group, const SourceWriter& writer) {
     return std::ranges::all_of(group.writers, [&](const auto& entry) {
-        const auto& [guid, writer] = entry;
-        return writer.source != source ||
-               (guid != life.publisher.endpoint && writer.appeared < life.ended);
+        const SourceWriter& other = entry.second;
+        return &other == &writer || other.source != writer.source ||
+               (other.appeared < writer.appeared &&
+                sources.of(writer.source).endpoint == writer.data.guid);
     });
 }
 
@@ -95,10 +96,10 @@ std::map<Guid, Arrival> earlier_runs(const participant::Participant& ingest,
         if (writer.source == guid) continue;
         const auto status = ingest.writer_status(guid);
         const bool is_empty = status && status->heartbeat_seen && status->announced_last.value == 0;
-        const PublisherLife& life = sources.life_of(writer.source);
-        const bool holds_nothing = is_empty || has_last_run_ended(life, group, writer.source);
+        const Publisher& publisher = sources.of(writer.source);
+        const bool holds_nothing = is_empty || publisher.end == Publisher::End::exit;
         Arrival& last = runs[writer.source];
-        last = std::max(last, holds_nothing ? store::max_arrival : life.publisher.restarted_after);
+        last = std::max(last, holds_nothing ? store::max_arrival : publisher.restarted_after);
     }
     return runs;
 }
@@ -612,12 +613,13 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
     owners_.remove_writer(*group, source, ended.has_exited, now);
     std::set<Guid> sources = source.relayed.origins();
     sources.insert(ended.source);
+    const bool ends_program = is_last_run(sources_, *group, source);
     sources_.remove_writer(*group, writer, now.mono);
     parts_.recorder.submit();
-    if (group->has_writer_of(ended.source)) {
-        sources_.on_run_ended(ended.source, last_heard);
-    } else {
+    if (ends_program) {
         parts_.publishers.on_end(*group, ended.source, end, last_heard);
+    } else {
+        sources_.on_run_ended(ended.source, last_heard);
     }
     if (ended.disposes_after) sources_.on_autodisposed(ended.source, *ended.disposes_after);
     for (const Guid& one : sources)

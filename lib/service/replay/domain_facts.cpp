@@ -105,7 +105,8 @@ bool is_outlived(const PublisherLife& life,
                  const LateReader& reader) {
     return life.publisher.origin == Publisher::Origin::discovered &&
            std::ranges::any_of(others, [&](const PublisherLife* other) {
-               return other != &life && has_outlived(*other, life) &&
+               return other != &life &&
+                      (has_outlived(*other, life) || has_outlasted(*other, life)) &&
                       was_live_with(*other, reader) &&
                       discovery::could_discover(other->publisher.location, reader.location);
            });
@@ -531,7 +532,7 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
 
     // What may the reader have from the writer itself?
     result.is_heard = was_live_with(life, reader);
-    result.is_outlived = reader.rule.is_one_map && !publisher.is_live() &&
+    result.is_outlived = reader.rule.is_one_map &&
                          is_outlived(life, from_.publishers.lives_on(group.meta.key), reader);
     // The program is back, but its run from before the daemon's start has ended unseen.
     if (life.absent_endpoint != Guid{} && reader.was_served_before() &&

@@ -151,6 +151,9 @@ void add_answers(const ReaderScope& scope, RoundInput& input) {
         // Crash cover needs a crash. Requested durability also serves for a silent writer.
         if (!input.is_cover && settling.sender_of(source) == nullptr)
             input.writers[source].is_live = false;
+        // Of two live publishers that are probed together, either can answer first.
+        if (!is_silent && !pair.has_ended() && input.writer(source).is_live)
+            input.writers[source].is_outlived = false;
         // The writer may have sent what it held, although the daemon does not count on that.
         const bool has_met = pair.traits.serves_history && input.writer(source).is_heard;
         if ((is_silent && has_met) ||

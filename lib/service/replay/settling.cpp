@@ -378,8 +378,9 @@ void Settling::open_outage_windows(const ReaderScope& scope, const Outage& outag
     for (const ServedGroup* group : scope.competing_groups()) {
         for (const auto& [guid, writer] : group->writers) {
             window.competes = group->authors.contains(writer.source);
-            window.may_drop =
-                scope.decider().has_windows() && keeps_too_little(writer, scope.reader.rule);
+            window.may_drop = outage.silence >= Reachability::Silence::link_failure &&
+                              scope.decider().has_windows() &&
+                              keeps_too_little(writer, scope.reader.rule);
             Pair* const pair = pair_with(scope, writer);
             if (pair == nullptr) continue;
             if (outage.is_long() || pair->traits.crosses_link) pair->open(window);

@@ -41,6 +41,18 @@ FrameTable::Frames take_contested_frames(const PublisherLife& life,
     return contested;
 }
 
+// A successor keeps its own frame, and of its predecessors' the newest.
+bool inherits(const Publisher& successor,
+              const FrameTable::Frames& unrecorded,
+              const std::string& frame,
+              const WriteOrder& order) {
+    if (!successor.inherited_frames.contains(frame))
+        return !successor.frames.contains(frame) && unrecorded.size() < 2 * max_transforms;
+    const auto known =
+        unrecorded.contains(frame) ? unrecorded.at(frame) : successor.order_of(frame);
+    return !known || order.is_newer_than(*known);
+}
+
 }  // namespace
 
 void FrameTable::on_sample(const ServedGroup& group,
@@ -76,12 +88,10 @@ void FrameTable::pass_on(const ServedGroup& group, const Guid& replaced) {
         for (const Guid& source : other->authors) {
             const Publisher& successor = sources_.of(source);
             if (!sources_.contains(source) || !has_same_identity(predecessor, successor)) continue;
-            for (const auto& frame : frames) {
-                if (successor.frames.contains(frame.first) ||
-                    unrecorded_[source].size() >= 2 * max_transforms)
-                    continue;
-                unrecorded_[source].insert(frame);
-                sources_.inherit_frame(source, frame.first);
+            for (const auto& [frame, order] : frames) {
+                if (!inherits(successor, unrecorded_[source], frame, order)) continue;
+                unrecorded_[source][frame] = order;
+                sources_.inherit_frame(source, frame);
             }
         }
     }

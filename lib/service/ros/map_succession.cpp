@@ -25,6 +25,10 @@ bool has_outlived(const PublisherLife& later, const PublisherLife& earlier) {
            later.answer_order > earlier.end_order;
 }
 
+bool has_outlasted(const PublisherLife& later, const PublisherLife& silent) {
+    return silent.probe_order != 0 && later.answer_order > silent.probe_order;
+}
+
 bool is_map_replaced(const PublisherLife& earlier, std::span<const PublisherLife* const> others) {
     if (earlier.publisher.is_live()) return false;
     return std::ranges::any_of(others, [&](const PublisherLife* other) {

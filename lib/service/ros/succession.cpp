@@ -35,8 +35,10 @@ void Succession::look_for_successor(const std::string& topic, const Guid& source
 }
 
 void Succession::on_answered(const ServedGroup& group, const Guid& source) {
-    if (is_kept_map(group) &&
-        must_prove_life(sources_.life_of(source), sources_.lives_on(group.meta.key)))
+    if (!is_kept_map(group)) return;
+    const PublisherLife& life = sources_.life_of(source);
+    if ((life.publisher.is_live() && life.probe_order != 0) ||
+        must_prove_life(life, sources_.lives_on(group.meta.key)))
         sources_.on_answered(group, source);
 }
 
@@ -78,7 +80,7 @@ void Succession::settle_kept_map(ServedGroup& group) {
     for (const Guid& source : group.authors) {
         if (!sources_.contains(source) || group.is_relayed(source)) continue;
         const PublisherLife& life = sources_.life_of(source);
-        if (must_prove_life(life, rivals)) sources_.changes().probes.push_back(source);
+        if (must_prove_life(life, rivals)) sources_.probe(source);
         if (is_map_replaced(life, rivals) || is_succeeded(life, rivals, true))
             replaced.push_back(source);
     }
