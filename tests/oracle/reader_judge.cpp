@@ -300,7 +300,8 @@ class ReaderJudge {
             model_.record_of_writer(older.operation).life.to + delivery_time >=
                 model_.written(newer.operation))
             return Cause::received_in_that_order;
-        if (is_stand_in(older.operation)) return Cause::stand_in;
+        if (is_stand_in(older.operation) || undoes_write_dispose(older, newer))
+            return Cause::stand_in;
         if (may_be_for_sibling(older, newer)) return Cause::shared_position;
         if (takes_history())
             return model_.may_seem_alive(newer.operation, record_.started) ||
@@ -310,6 +311,19 @@ class ReaderJudge {
         const bool may_be_in_flight =
             older.at < known + delivery_time || !model_.is_in_view(reader_, {known, older.at});
         return newer.sender != Sender::daemon && may_be_in_flight ? Cause::in_flight : Cause::none;
+    }
+
+    // The daemon has disposed a value in its writer's place while an outage hid another writer of
+    // the instance, which is back and keeps it alive.
+    [[nodiscard]] bool undoes_write_dispose(const Sample& value, const Sample& dispose) const {
+        if (value.operation != dispose.operation || !dispose.is_write_dispose) return false;
+        for (std::size_t other = 0; other < value.operation; ++other) {
+            if (model_.instance_of(other) == model_.instance_of(value.operation) &&
+                model_.record_of_writer(other).life.to > value.at &&
+                !model_.is_connected(model_.writer_of(other), {dispose.at, dispose.at}))
+                return true;
+        }
+        return false;
     }
 
     // A sibling that has met either writer can need the older sample after this reader has the
@@ -370,8 +384,9 @@ class ReaderJudge {
 
     // Likewise the reader's link failed, and a writer beside the reader may have written unheard.
     [[nodiscard]] bool is_repeat_cut_off(const Sample& older, std::size_t newer) const {
-        const Period repair{older.at - model_.scenario.link_delay,
-                            older.at + delivery_time + 4 * model_.scenario.link_delay};
+        const Period repair{
+            older.at - model_.scenario.link_delay,
+            older.at + delivery_time + 4 * model_.scenario.link_delay + wait_for_crashed(older.at)};
         const auto begins_then = [&](const Period& down) {
             return repair.overlaps({down.from, down.from});
         };
@@ -577,7 +592,7 @@ class ReaderJudge {
         if (!has(newer)) return why_lacking(newer);
         const bool is_live = last && last->sender == Sender::writer && is_sent_directly(newer) &&
                              record_.started < model_.written(last->operation);
-        if (is_live) return Cause::writers_crossed;
+        if (is_live || (last && follows_unseen_outage(*last))) return Cause::writers_crossed;
         return may_have_missed_newer(newer) ? Cause::missed_newer : Cause::none;
     }
 
@@ -633,19 +648,24 @@ class ReaderJudge {
         });
     }
 
-    // Whether the writer had lost the reader in an outage of the link that the daemon cannot have
-    // seen, because it was down.
-    [[nodiscard]] bool is_lost_in_unseen_outage(std::size_t operation) const {
-        if (reader_.is_remote == model_.writer_of(operation).is_remote) return false;
-        const Time written = model_.written(operation);
+    // Whether the writer had lost the reader at that time, in an outage of the link that the daemon
+    // cannot have seen, because it was down.
+    [[nodiscard]] bool is_in_unseen_outage(const Writer& writer, Time time) const {
+        if (reader_.is_remote == writer.is_remote) return false;
         return std::ranges::any_of(model_.outcome.link_down, [&](const Period& down) {
             const auto hides = [&](const Period& off) {
                 return off.from < down.from + 1s && down.to <= off.to;
             };
-            return record_.started < down.from && down.from <= written &&
-                   written < down.to + time_to_rediscover &&
+            return record_.started < down.from && down.from <= time &&
+                   time < down.to + time_to_rediscover &&
                    std::ranges::any_of(model_.outcome.daemon_down, hides);
         });
+    }
+
+    // Whether a writer has sent the sample when it found the reader again after such an outage.
+    [[nodiscard]] bool follows_unseen_outage(const Sample& sample) const {
+        return sample.sender == Sender::writer &&
+               is_in_unseen_outage(model_.writer_of(sample.operation), sample.at);
     }
 
     // When the daemon has decided on the reader's first history at the latest.
@@ -691,7 +711,7 @@ class ReaderJudge {
         const bool is_lost =
             is_addressed(operation) && !model_.outcome.operations[operation].is_held;
         if ((is_lost && !is_lost_in_visible_outage(operation)) ||
-            is_lost_in_unseen_outage(operation))
+            is_in_unseen_outage(model_.writer_of(operation), model_.written(operation)))
             return Cause::lost_by_writer;
         // Cyclone DDS gives such a reader no history from a writer that its process already knows.
         if (reader_.process && reader_.vendor == Vendor::cyclone &&

@@ -195,6 +195,7 @@ TEST_CASE("robot days: rare situations of crash cover beyond the usual seeds", "
         {"a subscriber meets the publisher, and its lease expires before its round", 269349269},
         {"a replay writer that is hidden after a repeat must not repeat again", 905771081},
         {"a first frame is late on a slow link, and a tool then replaces it", 142270987},
+        {"a confined subscriber starts just before a publisher of two messages crashes", 251418192},
     }));
     INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);
     const Plan plan = generate_day_with_launches(seed);

@@ -325,7 +325,7 @@ void Delivery::start_deciding(LateReader& reader, Now now) {
     const ReaderScope around = scope(reader, now.mono);
     reader.settling.begin_search(around, samples_taken);
     reader.round =
-        Round(build_round_input(around, progress, samples_taken, now.wall), reader.round.newest());
+        reader.round.followed_by(build_round_input(around, progress, samples_taken, now.wall));
     search_->add(around);
 
     const RoundInput& input = reader.round.input();

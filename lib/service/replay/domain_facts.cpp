@@ -492,7 +492,10 @@ bool DomainFacts::may_have_met_unseen(const Guid& source, const LateReader& read
     MonoTime returned = from_.reachability.returned(reader.location.host);
     if (reader.was_cut_off && life.ended == MonoTime::min()) returned = reader.appeared;
     const Publisher& publisher = life.publisher;
-    if (publisher.is_live() || publisher.end == Publisher::End::exit || reader.location.is_local ||
+    // The record does not say whether an outage has hidden the last samples before an exit.
+    const bool has_clean_end = publisher.end == Publisher::End::exit &&
+                               !(has_ended_earlier && reader.settling.has_record());
+    if (publisher.is_live() || has_clean_end || reader.location.is_local ||
         !discovery::have_same_host(publisher.location, reader.location) ||
         after(returned, Timing::rediscovery) < reader.appeared)
         return false;

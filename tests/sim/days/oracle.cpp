@@ -528,6 +528,11 @@ class DayRules {
             if (other >= index || published(message.value) <= written ||
                 has_outlived(received[index], message.value) || is_current(received, index))
                 continue;
+            // A subscriber that gets a publisher's history twice also gets its oldest message
+            // again.
+            if (fault == Fault::resent && is_unclassified(subscriber, publisher.life.to) &&
+                plan_.messages[message.value].publisher == plan_.messages[extra.value].publisher)
+                continue;
             if (!could_see(received[index].daemon.value_or(0), message.value, received[index].at) ||
                 is_undiscovered(subscriber, received[index], message.value)) {
                 fault = Fault::unseen_newer;

@@ -65,6 +65,10 @@ void NewestValues::note_unstored(const SampleId& id) {
     note(store::unkeyed_instance, {.id = id, .is_live = true, .is_unstored = true});
 }
 
+void NewestValues::forget(const Guid& writer) {
+    std::erase_if(values_, [&](const auto& entry) { return entry.second.id.writer == writer; });
+}
+
 bool NewestValues::outdates(const OrderingRule& rule,
                             std::uint64_t instance,
                             const OrderedValue& sample,

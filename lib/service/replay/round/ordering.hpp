@@ -71,6 +71,7 @@ class NewestValues {
     void note_live(std::uint64_t instance, const OrderedValue& value);
     // For a topic without a key; see OrderedValue::is_unstored.
     void note_unstored(const SampleId& id);
+    void forget(const Guid& writer);
     // Whether the reader may have a newer value when it gets the sample with that arrival.
     [[nodiscard]] bool outdates(const OrderingRule& rule,
                                 std::uint64_t instance,

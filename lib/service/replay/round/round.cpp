@@ -17,6 +17,15 @@ Round::Round(RoundInput input, NewestValues known)
         });
 }
 
+Round Round::followed_by(RoundInput input) const {
+    NewestValues known = newest_;
+    // A writer's earlier values would outrank those that it has numbered anew.
+    for (const auto& [source, state] : input.writers) {
+        if (state.restarted_after != input_.writer(source).restarted_after) known.forget(source);
+    }
+    return Round(std::move(input), std::move(known));
+}
+
 // --- the search
 
 void Round::survey(std::span<const store::ListedSample> page, bool is_own) {

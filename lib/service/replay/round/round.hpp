@@ -19,6 +19,8 @@ class Round {
     Round() = default;
     // `known`: the values that the reader may have, if the round searches a second time.
     explicit Round(RoundInput input, NewestValues known = {});
+    // The round that replaces this unfinished one, and takes over its newest values.
+    [[nodiscard]] Round followed_by(RoundInput input) const;
 
     // --- the search
     // The first pass, if RoundInput::needs_survey(). `is_own`: false for a competing group.
