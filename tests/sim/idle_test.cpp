@@ -7,6 +7,7 @@
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
 
+#include <set>
 #include <vector>
 
 namespace idle_test {
@@ -27,7 +28,48 @@ bool only_announces(const Buffer& datagram) {
     return true;
 }
 
+bool announces_second_reader(const Buffer& datagram) {
+    wire::MessageReader message(datagram);
+    if (!message.header() || message.header()->vendor != vendor::eclipse) return false;
+    for (auto next = message.next(); next && *next; next = message.next()) {
+        const auto* data = std::get_if<wire::Data>(&**next);
+        if (data != nullptr && data->writer == entity::subscriptions_writer &&
+            data->number.value == 2)
+            return true;
+    }
+    return false;
+}
+
 }  // namespace
+
+TEST_CASE("a reader that waits for the announcement of a sibling is not polled") {
+    World world;
+    world.start_daemon();
+    Application& talker = world.start_application(vendor::eclipse);
+    world.write_history(talker, 5);
+    world.end_application(talker, Ending::farewell);
+    Application& listener = world.start_application(vendor::eclipse);
+    world.run(5s);
+    // The history first waits for the writers of this new participant.
+    world.start_application(vendor::eclipse);
+    world.run(10ms);
+    const AppReader& reader = world.create_reader(listener, {.depth = 1});
+    world.loses = announces_second_reader;
+    for (const char* const topic : {"second", "third"}) {
+        world.run(10ms);
+        world.create_reader(listener, {.topic = topic});
+    }
+
+    std::set<MonoTime> deadlines;
+    world.run_watching([&] { deadlines.insert(world.daemon().next_deadline()); }, 700ms);
+    REQUIRE(reader.count() == 0);
+    CHECK(deadlines.size() < 60);
+
+    world.loses = {};
+    const auto& endpoints = world.daemon().service().view().replay_side.sedp();
+    REQUIRE(world.run_until([&] { return !endpoints.lacks_readers_of(listener.prefix()); }, 5s));
+    CHECK(world.run_until([&] { return reader.count() == 5; }, 20ms));
+}
 
 TEST_CASE("with a hundred topics and twenty readers at rest only participants are announced") {
     World world;

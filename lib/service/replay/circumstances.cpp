@@ -10,9 +10,6 @@
 namespace durability::service {
 namespace {
 
-// Discovery traffic raises no event, so a round that waits for it polls.
-constexpr Duration review_interval = std::chrono::milliseconds{5};
-
 // What the reader's own process has to do before it can take samples.
 Circumstances reader_readiness(const ReaderScope& scope) {
     const LateReader& reader = scope.reader;
@@ -135,7 +132,7 @@ MonoTime new_siblings_until(const ReaderScope& scope) {
     const LateReader& reader = scope.reader;
     if (!reader.shares_position() || !scope.facts.expects_siblings(reader)) return MonoTime::min();
     const MonoTime settled = std::max(reader.waiting_since, reader.link_settles);
-    return std::min(after(scope.now, review_interval), after(settled, 2 * Timing::unreachable));
+    return after(settled, 2 * Timing::unreachable);
 }
 
 }  // namespace
@@ -200,8 +197,7 @@ MonoTime probe_until(const ReaderScope& scope) {
         return heard > scope.now - Timing::probe_answer ? MonoTime::min() : MonoTime::max();
     if (heard >= reader.link_asked) return MonoTime::min();
     // By the timeout the reader counts as unreachable, and the round waits for its link.
-    return std::min(after(scope.now, review_interval),
-                    after(reader.link_asked, 2 * Timing::unreachable));
+    return after(reader.link_asked, 2 * Timing::unreachable);
 }
 
 MonoTime launch_until(const ReaderScope& scope) {

@@ -114,6 +114,13 @@ struct ProbeLaunch {
 struct PollHost {  // of the reader
     Guid reader;
 };
+struct AwaitReaders {  // see AwaitedTraffic
+    GuidPrefix participant;
+};
+struct AwaitAnswer {
+    GuidPrefix participant;
+    MonoTime since{};
+};
 struct TakeParticipant {  // from the daemon that has precedence
     GuidPrefix participant;
 };
@@ -144,6 +151,8 @@ using DeliveryAction = std::variant<action::ProbeWriter,
                                     action::StartHold,
                                     action::ProbeLaunch,
                                     action::PollHost,
+                                    action::AwaitReaders,
+                                    action::AwaitAnswer,
                                     action::TakeParticipant,
                                     action::Prepare,
                                     action::Begin,

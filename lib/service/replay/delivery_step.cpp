@@ -226,9 +226,15 @@ Waiting Delivery::wait_and_probe(LateReader& reader, const Circumstances& known,
     reader.last_waits_since = is_probing || waiting.reason == Wait::new_writers
                                   ? std::min(reader.last_waits_since, now)
                                   : MonoTime::max();
-    if (waiting.reason == Wait::link && waiting.until == MonoTime::max()) {
-        actions_.emplace_back(action::Monitor{reader.data.guid.prefix, now});
-        reader.link_asked = now;
+    const GuidPrefix& participant = reader.data.guid.prefix;
+    if (waiting.reason == Wait::company && facts_.expects_siblings(reader))
+        actions_.emplace_back(action::AwaitReaders{participant});
+    if (waiting.reason == Wait::link) {
+        if (waiting.until == MonoTime::max()) {
+            actions_.emplace_back(action::Monitor{participant, now});
+            reader.link_asked = now;
+        }
+        actions_.emplace_back(action::AwaitAnswer{participant, reader.link_asked});
         return {Wait::link, probe_until(scope(reader, now))};
     }
     if (waiting.reason == Wait::launch && waiting.until == MonoTime::max()) {

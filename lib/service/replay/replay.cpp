@@ -47,6 +47,7 @@ Replay::Replay(Context& context,
       cover_(cover),
       peers_(peers),
       host_polls_(ingest),
+      awaited_(participant),
       facts_(context,
              {participant, WriterView(ingest), publishers.sources(), cover, peers, reachability_}),
       progress_(context),
@@ -84,6 +85,10 @@ void Replay::carry_out(Delivery& delivery, DeliveryAction& action, Now now) {
     } else if (const auto* poll = std::get_if<action::PollHost>(&action)) {
         host_polls_.start(
             poll->reader.prefix, delivery.readers().at(poll->reader).location, now.mono);
+    } else if (const auto* readers = std::get_if<action::AwaitReaders>(&action)) {
+        awaited_.await_readers(readers->participant);
+    } else if (const auto* answer = std::get_if<action::AwaitAnswer>(&action)) {
+        awaited_.await_answer(answer->participant, answer->since);
     } else if (const auto* take = std::get_if<action::TakeParticipant>(&action)) {
         peers_.take(take->participant);
     } else if (auto* prepare = std::get_if<action::Prepare>(&action)) {
@@ -358,6 +363,10 @@ void Replay::tick(Now now) {
     offer_copies();
     tick_probes(now);
     tick_host_polls(now.mono);
+    for (const GuidPrefix& participant : awaited_.take_ended()) {
+        for (const DeliveryTable::Match& match : deliveries_.of_participant(participant))
+            deliveries_.wake(*deliveries_.find(match.key));
+    }
     hide_idle(now);
     for (const DeliveryKey& key : deliveries_.take_due(now.mono)) {
         Delivery& delivery = *deliveries_.find(key);

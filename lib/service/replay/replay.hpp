@@ -3,6 +3,7 @@
 #pragma once
 
 #include "service/peers/host_polls.hpp"
+#include "service/replay/awaited_traffic.hpp"
 #include "service/replay/payload_fetcher.hpp"
 #include "service/replay/replay_writers.hpp"
 #include "service/ros/publishers.hpp"
@@ -135,6 +136,7 @@ class Replay {
     PeerServices& peers_;
     Reachability reachability_;
     HostPolls host_polls_;
+    AwaitedTraffic awaited_;
     DomainFacts facts_;
     ReaderProgress progress_;
     ReplayWriters writers_;
