@@ -66,13 +66,17 @@ bool arrive_together(const Model& model, std::size_t older, std::size_t newer) {
         const auto disturbs = [&](const Period& other) {
             return &other != &down && other.overlaps(start);
         };
+        // A writer behind a link that has just returned may be discovered late.
+        const auto delays = [&](const Period& outage) {
+            return Period{outage.from, outage.to + time_to_rediscover}.overlaps(start);
+        };
         const auto waits = [&](std::size_t operation) {
             return model.written(operation) + clock_tolerance < down.to &&
                    model.record_of_writer(operation).life.to > start.to;
         };
         return down.from < model.written(newer) && waits(older) && waits(newer) &&
                std::ranges::none_of(downtimes, disturbs) &&
-               std::ranges::none_of(model.outcome.link_down, disturbs);
+               std::ranges::none_of(model.outcome.link_down, delays);
     });
 }
 

@@ -52,6 +52,10 @@ struct Covered {
 
     [[nodiscard]] bool is_there() const { return until == store::max_arrival; }
     [[nodiscard]] bool is_everything() const { return is_there() && missing.empty(); }
+    // A reader that has returned from an absence has a doubt about every source instead.
+    [[nodiscard]] bool awaits_first_round() const {
+        return is_there() && !is_begun && !unconfirmed.contains(Guid{});
+    }
     // Of a reader that has left: it may have the later arrivals from their writers.
     [[nodiscard]] Arrival in_doubt_after() const;
     // Nothing: `unconfirmed` does not concern the source.

@@ -360,6 +360,7 @@ void Ingest::take_samples(Now now) {
 
 void Ingest::flush(Now now) {
     recorder_.open_windows(now);
+    recorder_.review_matches(now);
     if (!context_.store_blocked) {
         recorder_.submit();
         if (gate_.set_queue_full(false)) participant_.pause_ingest(false);

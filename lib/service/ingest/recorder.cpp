@@ -156,6 +156,7 @@ void Recorder::skip(ServedGroup& group,
     const auto status = participant_.writer_status(range.writer);
     const SequenceNumber last =
         std::max(range.number, status ? status->announced_last : range.number);
+    const auto later = static_cast<std::uint64_t>(last.value - range.number.value);
     std::optional<Loss> loss;
     bool is_reported = false;
     if (range.too_large) {
@@ -184,6 +185,11 @@ void Recorder::skip(ServedGroup& group,
             first_sent = range.first;
         loss =
             loss_of(group.meta, source, {numbers, !range.lost, last, first_sent, may_be_new_match});
+        if (!loss && source.is_resumed && !source.has_written && !may_be_new_match) {
+            const SkippedRange if_new{numbers, !range.lost, last, {}, true};
+            if (const auto possible = loss_of(group.meta, source, if_new))
+                assumed_matches_.add({range.writer, *possible, later, now});
+        }
         // A table of depth 1 would not retain a replaced value, and neither would crash cover.
         const bool is_replaced = !loss && last > range.number && group.meta.contract.depth == 1 &&
                                  group.meta.contract.history == ContractHistory::keep_last;
@@ -195,9 +201,7 @@ void Recorder::skip(ServedGroup& group,
     // Any other writer skips only what its later samples have replaced.
     if (discovery::forgets_acknowledged(source.data.vendor, source.data.qos.durability))
         losses_.on_abandoned(group, source.source, range.first);
-    if (loss)
-        losses_.add(
-            group, source, *loss, static_cast<std::uint64_t>(last.value - range.number.value), now);
+    if (loss) losses_.add(group, source, *loss, later, now);
     if (is_reported) losses_.report_lost(group, source, numbers, now);
     // A writer drops a sample for its depth only when it has a later one of the instance.
     const bool is_unreplaced =
@@ -211,6 +215,21 @@ void Recorder::skip(ServedGroup& group,
     // Before the mark: nothing of a set that is still to be stored may be acknowledged by it.
     sets_.on_missing(source.sets);
     batch_.mark(group.handle, range.writer, range.number);
+}
+
+void Recorder::review_matches(Now now) {
+    const auto is_new_match = [this](const GuidPrefix& participant) {
+        const auto* const owner = participant_.spdp().find(participant);
+        return owner != nullptr && owner->has_sent_directed;
+    };
+    for (const AssumedMatches::Gap& gap : assumed_matches_.take_disproved(is_new_match, now.mono)) {
+        ServedGroup* const group = context_.groups.of_writer(gap.writer);
+        if (group == nullptr || group->policy.is_cover()) continue;
+        const SourceWriter& source = group->writers.at(gap.writer);
+        losses_.add(*group, source, gap.loss, gap.later, gap.noticed);
+        if (!group->is_outranked(source))
+            group->missed.add({{source.source, gap.loss.last}, gap.noticed, source.location});
+    }
 }
 
 void Recorder::take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now now) {

@@ -6,6 +6,7 @@
 #include "service/core/coherent_sets.hpp"
 #include "service/core/context.hpp"
 #include "service/core/writer_news.hpp"
+#include "service/ingest/assumed_matches.hpp"
 #include "service/ingest/daemon_copies.hpp"
 #include "service/ingest/loss_table.hpp"
 #include "service/ingest/relayed_sources.hpp"
@@ -54,6 +55,8 @@ class Recorder {
         batch_.mark(group, sample.writer, sample.number);
     }
     void open_windows(Now now);
+    // Once per turn of the loop; see AssumedMatches.
+    void review_matches(Now now);
     // Appends the batch to the store's commands.
     void submit();
     // Whether a single sample has exceeded limits.uncommitted_bytes since on_backlog_ended().
@@ -107,6 +110,7 @@ class Recorder {
     store::AppendBatch batch_;
     bool has_large_sample_{false};
     CoherentSets sets_;
+    AssumedMatches assumed_matches_;
     std::map<Guid, Stall> wide_sets_;  // writers whose open set may exceed an ACKNACK's window
     std::vector<LiveSample> live_;
     std::vector<std::pair<ServedGroup*, Guid>> keyless_;

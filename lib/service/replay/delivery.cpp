@@ -185,6 +185,7 @@ void Delivery::recognize(LateReader& reader, MonoTime now) {
         reader.entry = known->is_there() ? LateReader::Entry::stayed : LateReader::Entry::returned;
         reader.has_replay = true;
         reader.was_cut_off = !known->is_there();
+        reader.request.was_never_served = known->awaits_first_round();
         if (!known->is_there()) reader.request.left_at = known->in_doubt_after();
         // A reader that stayed matched sends no new ACKNACK to show that its type fits. A replay to
         // an unmatched Cyclone DDS reader would affect its siblings, so it must have made progress.

@@ -62,6 +62,10 @@ void add_unheard(const ReaderScope& scope, RoundInput& input) {
         state.ended_unseen = until;
         state.was_beside_reader = true;
     }
+    const auto was_beside = [](const auto& entry) { return entry.second.was_beside_reader; };
+    input.reader.has_only_first_history = reader.request.was_never_served && !reader.has_decided &&
+                                          unanswered.empty() &&
+                                          std::ranges::none_of(input.writers, was_beside);
 }
 
 // The writers of the group's stored samples.

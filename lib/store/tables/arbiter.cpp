@@ -1,5 +1,6 @@
 #include "store/tables/arbiter.hpp"
 
+#include "model/publisher.hpp"
 #include "model/put_writer.hpp"
 
 #include <algorithm>
@@ -187,9 +188,35 @@ bool Arbiter::may_be_late(const Candidate& sample) const {
            keeps_last(sample);
 }
 
+// The first value of a stored backlog that is older than the instance's first entry.
+std::optional<Arrival> Arbiter::backlog_behind(const SampleIndex& index,
+                                               SampleIndex::Position oldest) const {
+    const SampleIndex::Entry& first = index.at(oldest);
+    const SourceWriter& author = group_.writers[logs_[first.log]->writer];
+    if (first.next == SampleIndex::none || !holds_value(first.flags) ||
+        !first.source_timestamp.valid() ||
+        author.policies.end_of_lifespan(group_.meta, first.arrival, first.source_timestamp) ==
+            WallTime::max())
+        return std::nullopt;
+    Arrival last = 0;
+    for (const SourceWriter& writer : group_.writers)
+        last = std::max(last, writer.last_backlog);
+    for (auto at = first.next; at != SampleIndex::none && index.at(at).arrival <= last;
+         at = index.at(at).next) {
+        const SampleIndex::Entry& stored = index.at(at);
+        const SourceWriter& other = group_.writers[logs_[stored.log]->writer];
+        if (&other != &author && holds_value(stored.flags) &&
+            stored.arrival <= other.last_backlog && stored.source_timestamp.valid() &&
+            to_wall_time(first.source_timestamp) - to_wall_time(stored.source_timestamp) >
+                clock_tolerance)
+            return stored.arrival;
+    }
+    return std::nullopt;
+}
+
 // A backlog can stand behind a later value with a LIFESPAN; see outdates().
 std::optional<Arrival> Arbiter::older_value_to_evict(const Candidate& sample) const {
-    if (!may_be_late(sample) || !holds_value(sample.entry->flags) ||
+    if (!keeps_last(sample) || !holds_value(sample.entry->flags) ||
         (group_.meta.key.keyed && sample.key == nullptr))
         return std::nullopt;
     const SourceWriter& writer = group_.writers[sample.writer];
@@ -198,6 +225,8 @@ std::optional<Arrival> Arbiter::older_value_to_evict(const Candidate& sample) co
     if (instance == nullptr ||
         std::cmp_less(instance->values, writer.policies.contract(group_.meta).depth))
         return std::nullopt;
+    if (const auto overtaken = backlog_behind(index, instance->oldest)) return overtaken;
+    if (!may_be_late(sample)) return std::nullopt;
     bool follows_later = false;
     for (auto at = instance->oldest; at != SampleIndex::none; at = index.at(at).next) {
         const SampleIndex::Entry& stored = index.at(at);

@@ -73,6 +73,8 @@ class Arbiter {
     [[nodiscard]] bool precedes_owners(const Candidate& sample) const;
     [[nodiscard]] bool is_overtaken(const Candidate& sample) const;
     [[nodiscard]] bool has_older_value(const Candidate& sample) const;
+    [[nodiscard]] std::optional<Arrival> backlog_behind(const SampleIndex& index,
+                                                        SampleIndex::Position oldest) const;
     [[nodiscard]] bool may_be_late(const Candidate& sample) const;
     [[nodiscard]] bool is_outdated(const Candidate& sample) const;
     [[nodiscard]] bool outdates(const SampleIndex::Entry& stored, const Candidate& sample) const;

@@ -109,6 +109,8 @@ struct SourceWriter {
     // The last sample that was stored or has lost, also if it is no longer retained.
     SampleIndex::Entry last_seen{};
     Arrival restarted_after{0};  // see KnownWriter
+    // The last sample that came from a backlog, with a verified clock. Not stored.
+    Arrival last_backlog{0};
     // Makes the sample's number known.
     void note_number(const SampleIndex::Entry& sample) {
         known.insert(sample.number);

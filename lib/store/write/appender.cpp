@@ -401,6 +401,8 @@ void Appender::write_sample(Group& group, LogId id, Incoming& sample) {
     writer.note_arrival(sample.indexed.arrival, sample.entry->received);
     takeovers_.note(group, sample.indexed, sample.entry->received, key, sample.entry->payload);
     if (group.by_guid.size() > 1) spare_later_value(group, segment, sample);
+    if (sample.entry->clock_error != infinite_duration)
+        writer.last_backlog = sample.indexed.arrival;
     const Displaced displaced = retain_in(
         group, history.index, sample.contract(group), {&sample.indexed, key}, evictor_.pending());
 

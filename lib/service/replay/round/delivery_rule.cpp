@@ -14,11 +14,13 @@ bool may_overwrite_unstored(const store::ListedSample& sample, const Round& roun
     };
     // An unseen end is no proof of a newer value, so it does not stop the reader's first history.
     // A stored value of a writer beside the reader is such a proof, and a known match comes close.
-    const bool is_first_history =
-        reader.misses(sample) && !round.is_doubted(sample) && sample.arrival <= reader.left_at &&
-        !round.input().gaps.was_matched && !round.writer(sample.id.writer).was_beside_reader &&
-        (round.input().gaps.unheard_after == 0 ||
-         !round.newest().has(sample.instance, was_beside_reader));
+    const bool is_new =
+        round.is_doubted(sample) ? reader.has_only_first_history : reader.misses(sample);
+    const bool is_first_history = is_new && sample.arrival <= reader.left_at &&
+                                  !round.input().gaps.was_matched &&
+                                  !round.writer(sample.id.writer).was_beside_reader &&
+                                  (round.input().gaps.unheard_after == 0 ||
+                                   !round.newest().has(sample.instance, was_beside_reader));
     return may_overwrite_missed(sample, round) ||
            (!is_first_history && may_overwrite_unheard(sample, round));
 }

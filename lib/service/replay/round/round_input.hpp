@@ -28,6 +28,8 @@ struct ReaderHistory {
     // The later arrivals are from the reader's absence, during or after which a writer has ended
     // unseen.
     Arrival left_at{store::max_arrival};
+    // The reader still waits for its first round, and has met no writer that has ended unseen.
+    bool has_only_first_history{false};
     // The reader may have samples from their writers, another group or an earlier round.
     bool has_other_input{false};
     std::map<Guid, Receipt> receipts{};  // by source
