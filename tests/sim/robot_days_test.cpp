@@ -256,6 +256,7 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"a node creates a VOLATILE subscriber while a resend is in flight", 39725858},
         {"a node inherits a frame from two of its earlier runs", 527874751},
         {"a silent publisher's map is older than one that a survivor has replaced", 527875059},
+        {"a tool runs again confined, while an older frame of another host remains", 563369681},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

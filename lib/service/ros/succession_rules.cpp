@@ -127,9 +127,15 @@ bool is_succeeded(const PublisherLife& earlier,
     if (!old.frames.empty() && std::ranges::all_of(old.frames, is_published_again)) return true;
     // Other hosts get nothing of a confined successor, and must not fall back on an older value.
     const auto is_older_value = [&](const PublisherLife* other) {
-        return !other->publisher.location.is_confined && other->first_write < earlier.first_write;
+        const auto is_older_frame = [&](const auto& frame) {
+            const auto same = other->publisher.order_of(frame.first);
+            return same && old.order_of(frame.first)->is_newer_than(*same);
+        };
+        return !other->publisher.location.is_confined &&
+               (has_one_value ? other->first_write < earlier.first_write
+                              : std::ranges::any_of(old.frames, is_older_frame));
     };
-    const bool hides_older = has_one_value && old.origin == Publisher::Origin::discovered &&
+    const bool hides_older = old.origin == Publisher::Origin::discovered &&
                              !old.location.is_confined &&
                              std::ranges::any_of(others, is_older_value);
     return std::ranges::any_of(others, [&](const PublisherLife* other) {
