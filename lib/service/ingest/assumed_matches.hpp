@@ -7,6 +7,7 @@
 #include "service/ingest/loss.hpp"
 
 #include <cstdint>
+#include <map>
 #include <vector>
 
 namespace durability::service {
@@ -16,17 +17,19 @@ class AssumedMatches {
     struct Gap {
         Guid writer;
         Loss loss;               // if the match is new
-        std::uint64_t later{0};  // samples that the writer has announced behind the gap
+        bool is_counted{false};  // as a loss with another cause
+        std::uint64_t later{0};  // see SkippedRange::later_samples()
         Now noticed;
     };
 
-    void add(const Gap& gap) { gaps_.push_back(gap); }
+    void add(const Gap& gap) { gaps_.insert_or_assign(gap.writer, gap); }
 
     // Returns the gaps of the participants that pass the test, each once.
     template <class Test>
     [[nodiscard]] std::vector<Gap> take_disproved(const Test& is_new_match, MonoTime now) {
         std::vector<Gap> disproved;
-        std::erase_if(gaps_, [&](const Gap& gap) {
+        std::erase_if(gaps_, [&](const auto& entry) {
+            const Gap& gap = entry.second;
             if (now > after(gap.noticed.mono, Timing::periodic_repair)) return true;
             if (!is_new_match(gap.writer.prefix)) return false;
             disproved.push_back(gap);
@@ -36,7 +39,7 @@ class AssumedMatches {
     }
 
   private:
-    std::vector<Gap> gaps_;
+    std::map<Guid, Gap> gaps_;  // the last of each writer
 };
 
 }  // namespace durability::service

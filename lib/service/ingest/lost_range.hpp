@@ -14,6 +14,10 @@ struct SkippedRange {
     SequenceNumber announced_last{};
     std::optional<SequenceNumber> first_sent{};  // see participant::EarlyData
     bool may_be_new_match{false};                // see RemoteParticipant::has_sent_directed
+
+    [[nodiscard]] std::uint64_t later_samples() const {
+        return static_cast<std::uint64_t>(announced_last.value - numbers.last.value);
+    }
 };
 
 // Nothing: the group lacks nothing that was to be kept.

@@ -4,7 +4,6 @@
 
 #include "discovery/peer_facts.hpp"
 #include "model/put_writer.hpp"
-#include "service/ingest/lost_range.hpp"
 #include "service/peers/peer_services.hpp"
 #include "service/rules/sample_limit.hpp"
 #include "service/rules/topic_kind.hpp"
@@ -148,6 +147,27 @@ void Recorder::take(ServedGroup& group,
     add(group, source, std::move(member), now);
 }
 
+std::optional<Loss> Recorder::loss_of_gap(const ServedGroup& group,
+                                          const SourceWriter& source,
+                                          SkippedRange skipped,
+                                          Now now) {
+    const Guid& writer = source.data.guid;
+    const auto* const owner = participant_.spdp().find(writer.prefix);
+    skipped.may_be_new_match = owner != nullptr && owner->has_sent_directed;
+    skipped.first_sent = participant_.early_data().first_of(writer);
+    SkippedRange if_new = skipped;
+    if_new.may_be_new_match = true;
+    // The reader of a stored group has stayed matched through a restart within the lease.
+    if (owner != nullptr && owner->knew_earlier_run && !skipped.may_be_new_match &&
+        group.origin == ServedGroup::Origin::store)
+        skipped.first_sent = skipped.numbers.first;
+    std::optional<Loss> loss = loss_of(group.meta, source, skipped);
+    const std::optional<Loss> possible = loss_of(group.meta, source, if_new);
+    if (possible && (!loss || loss->cause != possible->cause))
+        assumed_matches_.add({writer, *possible, loss.has_value(), skipped.later_samples(), now});
+    return loss;
+}
+
 void Recorder::skip(ServedGroup& group,
                     SourceWriter& source,
                     const rtps::ReceivedSample& range,
@@ -156,7 +176,7 @@ void Recorder::skip(ServedGroup& group,
     const auto status = participant_.writer_status(range.writer);
     const SequenceNumber last =
         std::max(range.number, status ? status->announced_last : range.number);
-    const auto later = static_cast<std::uint64_t>(last.value - range.number.value);
+    const SkippedRange skipped{numbers, !range.lost, last};
     std::optional<Loss> loss;
     bool is_reported = false;
     if (range.too_large) {
@@ -176,20 +196,7 @@ void Recorder::skip(ServedGroup& group,
                     {},
                     range.number};
     } else {
-        std::optional<SequenceNumber> first_sent = participant_.early_data().first_of(range.writer);
-        // The reader of a stored group has stayed matched through a restart within the lease.
-        const auto* const owner = participant_.spdp().find(range.writer.prefix);
-        const bool may_be_new_match = owner != nullptr && owner->has_sent_directed;
-        if (owner != nullptr && owner->knew_earlier_run && !may_be_new_match &&
-            group.origin == ServedGroup::Origin::store)
-            first_sent = range.first;
-        loss =
-            loss_of(group.meta, source, {numbers, !range.lost, last, first_sent, may_be_new_match});
-        if (!loss && source.is_resumed && !source.has_written && !may_be_new_match) {
-            const SkippedRange if_new{numbers, !range.lost, last, {}, true};
-            if (const auto possible = loss_of(group.meta, source, if_new))
-                assumed_matches_.add({range.writer, *possible, later, now});
-        }
+        loss = loss_of_gap(group, source, skipped, now);
         // A table of depth 1 would not retain a replaced value, and neither would crash cover.
         const bool is_replaced = !loss && last > range.number && group.meta.contract.depth == 1 &&
                                  group.meta.contract.history == ContractHistory::keep_last;
@@ -201,7 +208,7 @@ void Recorder::skip(ServedGroup& group,
     // Any other writer skips only what its later samples have replaced.
     if (discovery::forgets_acknowledged(source.data.vendor, source.data.qos.durability))
         losses_.on_abandoned(group, source.source, range.first);
-    if (loss) losses_.add(group, source, *loss, later, now);
+    if (loss) losses_.add(group, source, *loss, skipped.later_samples(), now);
     if (is_reported) losses_.report_lost(group, source, numbers, now);
     // A writer drops a sample for its depth only when it has a later one of the instance.
     const bool is_unreplaced =
@@ -226,7 +233,7 @@ void Recorder::review_matches(Now now) {
         ServedGroup* const group = context_.groups.of_writer(gap.writer);
         if (group == nullptr || group->policy.is_cover()) continue;
         const SourceWriter& source = group->writers.at(gap.writer);
-        losses_.add(*group, source, gap.loss, gap.later, gap.noticed);
+        if (!gap.is_counted) losses_.add(*group, source, gap.loss, gap.later, gap.noticed);
         if (!group->is_outranked(source))
             group->missed.add({{source.source, gap.loss.last}, gap.noticed, source.location});
     }

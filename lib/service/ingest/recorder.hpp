@@ -9,6 +9,7 @@
 #include "service/ingest/assumed_matches.hpp"
 #include "service/ingest/daemon_copies.hpp"
 #include "service/ingest/loss_table.hpp"
+#include "service/ingest/lost_range.hpp"
 #include "service/ingest/relayed_sources.hpp"
 #include "service/ingest/sample_order.hpp"
 #include "service/ingest/sample_verdict.hpp"
@@ -90,6 +91,10 @@ class Recorder {
         SequenceNumber received;
         MonoTime since{};
     };
+    [[nodiscard]] std::optional<Loss> loss_of_gap(const ServedGroup& group,
+                                                  const SourceWriter& source,
+                                                  SkippedRange skipped,
+                                                  Now now);
     void skip(ServedGroup& group, SourceWriter& source, const rtps::ReceivedSample& range, Now now);
     void add(ServedGroup& group, SourceWriter& source, SetMember sample, Now now);
     void hold(SourceWriter& source, ServedGroup& group, SetMember member);

@@ -141,7 +141,7 @@ void add_share(const ReaderScope& scope, const Guid& guid, const Pair& pair, Rou
         input.sparse_writers.insert_or_assign(source, HeldSamples(*depth, received));
 }
 
-// What the probes and the settling windows have shown.
+// What the probes have shown.
 void add_answers(const ReaderScope& scope, RoundInput& input) {
     const Settling& settling = scope.reader.settling;
     for (const auto& [guid, pair] : settling.pairs()) {
@@ -164,11 +164,15 @@ void add_answers(const ReaderScope& scope, RoundInput& input) {
             (!pair.held().empty() && (is_silent || !may_keep_history(scope.group, source))))
             input.writers[source].heard_after = 0;
     }
+}
+
+// What the settling windows have shown.
+void add_windows(const ReaderScope& scope, RoundInput& input) {
     for (const auto& [source, lack] : input.reader.doubts.lacks) {
         if (lack.may_have_holes && scope.group.meta.key.keyed)
             input.sparse_writers.try_emplace(source, WriterDepth{}, SequenceRange{});
     }
-    for (const auto& [source, after] : settling.autodisposing()) {
+    for (const auto& [source, after] : scope.reader.settling.autodisposing()) {
         if (input.writers.contains(source)) input.writers.at(source).disposed_after = after;
     }
 }
@@ -236,6 +240,7 @@ RoundInput build_round_input(const ReaderScope& scope,
     // The round's own group comes last, so that it describes a source that has moved.
     add_writers(scope, scope.group, input);
     add_answers(scope, input);
+    add_windows(scope, input);
     add_unheard(scope, input);
     add_request(scope, input);
     return input;

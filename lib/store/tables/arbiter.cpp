@@ -64,6 +64,16 @@ bool outdates_late_sample(const Group& group,
            later - to_wall_time(written) > sample.clock_error;
 }
 
+// A put gives its samples new GUIDs, so only the timestamp shows what it has or has replaced.
+bool is_covered_by_put(const Guid& stored_by,
+                       Timestamp stored,
+                       const Guid& copied_from,
+                       Timestamp copy) {
+    return stored_by.prefix != copied_from.prefix &&
+           ((is_put_writer(stored_by) && stored >= copy) ||
+            (is_put_writer(copied_from) && stored == copy));
+}
+
 }  // namespace
 
 Ownership::StrengthOf Arbiter::strengths(const Candidate& sample) const {
@@ -146,10 +156,8 @@ bool Arbiter::outdates(const SampleIndex::Entry& stored, const Candidate& sample
     // A reader of the writer gets its samples in their own order; see is_overtaken().
     if (&other == &writer && stored.number > sample.entry->number && !keeps_last(sample))
         return false;
-    // A put gives its samples new GUIDs, so only the timestamp shows what it has or has replaced.
-    if (sample.from_daemon && other.guid.prefix != writer.guid.prefix &&
-        ((is_put_writer(other.guid) && stored.source_timestamp >= written) ||
-         (is_put_writer(writer.guid) && stored.source_timestamp == written)))
+    if (sample.from_daemon &&
+        is_covered_by_put(other.guid, stored.source_timestamp, writer.guid, written))
         return true;
     if (sample.from_daemon || !is_by_source(group_)) {
         // Values compete only within one KEEP_LAST history. A dispose acts on all histories.
