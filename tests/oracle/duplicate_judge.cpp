@@ -29,10 +29,11 @@ class DuplicateJudge {
             if (life.to < std::min(met, copy.at)) return Cause::ended_in_discovery;
         }
         if (may_be_repeat(copy)) return Cause::newest_again;
-        // Lost packets look like a short outage, which a writer that ends soon cannot repair.
+        // Lost packets look like a short outage, which a writer that ends soon cannot repair. With
+        // lost announcements of the reader, the outage seems to have begun seconds earlier.
         const Time end = model_.record_of_writer(operation).life.to;
         if (model_.scenario.network == Network::lossy &&
-            end < std::min(model_.written(operation) + 5s, copy.at))
+            end < std::min(model_.written(operation) + 10s, copy.at))
             return Cause::outage;
         const Time since = std::max(model_.written(operation), record_.started);
         return model_.has_outage({since - longest_window, copy.at})

@@ -669,8 +669,9 @@ void Settling::monitor_link(const ReaderScope& scope) {
         if (pair.has_ended() || pair.answer() == Pair::Answer::none) continue;
         const bool is_beside = is_beside_remote_reader(scope, pair);
         has_writer_beside = has_writer_beside || is_beside;
-        const bool may_stand_in = is_beside && pair.phase() == Pair::Phase::open &&
-                                  scope.reader.state == LateReader::State::monitoring;
+        const bool may_stand_in =
+            is_beside && pair.phase() == Pair::Phase::open &&
+            (scope.reader.state == LateReader::State::monitoring || !pair.window().is_outage);
         const bool may_repeat = pair.is_active() && pair.window().may_reorder() &&
                                 !pair.window().is_outage && can_compete(scope, pair.traits.source);
         if (may_stand_in || may_repeat) until = std::max(until, pair.next_deadline(scope.timing));
