@@ -64,6 +64,8 @@ class DuplicateJudge {
     }
     // Fast DDS announces itself every 3 s, and announcements can be lost or slow.
     [[nodiscard]] Time longest_discovery() const {
+        // Lost probes can also look like an outage, whose window then continues the first one.
+        if (model_.scenario.network == Network::lossy) return longest_window + 5s;
         return is_steady() && model_.scenario.link_delay < 25ms ? 5s : longest_window;
     }
 

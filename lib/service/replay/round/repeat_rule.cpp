@@ -93,8 +93,12 @@ class RepeatCheck {
 
     [[nodiscard]] bool daemon_sent_older() const {
         const auto last = order_.sent.find(series_);
-        return last != order_.sent.end() &&
-               rule_.needs_repeat(value_, round_.value_of(last->second));
+        if (last == order_.sent.end()) return false;
+        const OrderedValue sent = round_.value_of(last->second);
+        // A value that counts as a write-dispose now may have been sent before its writer's end.
+        OrderedValue as_written = sent;
+        as_written.is_dispose = last->second.lifecycle != Lifecycle::data;
+        return rule_.needs_repeat(value_, sent) || rule_.needs_repeat(value_, as_written);
     }
 
     // The daemon no longer knows which values it has sent. The reader of a log keeps them all, so
@@ -112,8 +116,10 @@ class RepeatCheck {
         const auto has_arrived_later = [this](const OrderedValue& one) {
             return one.order.received > value_.order.received;
         };
-        return order_.unknown_after < sample_.arrival &&
-               sample_.arrival <= order_.unknown_through &&
+        // An autodispose takes the place of its value.
+        const Arrival arrival =
+            round_.is_autodispose(sample_) ? value_.order.received : sample_.arrival;
+        return order_.unknown_after < arrival && arrival <= order_.unknown_through &&
                (!round_.input().reader.acknowledged.contains(sample_.arrival) ||
                 instance_has(has_arrived_later));
     }
