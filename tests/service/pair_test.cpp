@@ -23,7 +23,7 @@ struct Story {
     bool is_writer_new{false};
     bool is_trusted{false};
     bool is_between_hosts{false};
-    bool may_await_heartbeat{false};
+    bool is_checked_twice{false};
     bool is_responsive{true};
     Duration probe_lost{never};
     Duration answers_from{};       // before that, the writer is silent
@@ -58,7 +58,7 @@ std::string play(const Story& story) {
                .is_writer_new = story.is_writer_new,
                .is_trusted = story.is_trusted,
                .is_between_hosts = story.is_between_hosts,
-               .may_await_heartbeat = story.may_await_heartbeat});
+               .is_checked_twice = story.is_checked_twice});
     std::string text;
     for (Duration time{}; time < 20s && time <= story.ends; time += 10ms) {
         const MonoTime now = start + time;
@@ -120,7 +120,7 @@ TEST_CASE("a pair settles, and leaves only the doubts that its window gives") {
         {"its history competes", {.competes = true}, "200 order; "},
         {"until the timeout", {.competes = true, .is_responsive = false}, "1300 order; "},
         {"until a periodic HEARTBEAT",
-         {.competes = true, .may_await_heartbeat = true},
+         {.competes = true, .is_checked_twice = true},
          "200 order; 4200 order; "},
         {"a lost probe restarts the timeout",
          {.competes = true, .probe_lost = 100ms},

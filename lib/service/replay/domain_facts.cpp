@@ -320,8 +320,12 @@ Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader)
 
     // How long does that take?
     window.is_between_hosts = !writer.location.is_local || !reader.location.is_local;
-    window.may_await_heartbeat =
-        discovery::may_await_periodic_heartbeat(reader.data.vendor, writer.data.vendor);
+    // The link may have returned only just before the daemon's start.
+    const bool may_follow_outage = reader.created_before != MonoTime::min() &&
+                                   reader.entry != LateReader::Entry::stayed &&
+                                   !discovery::have_same_host(writer.location, reader.location);
+    window.is_checked_twice = may_follow_outage || discovery::may_await_periodic_heartbeat(
+                                                       reader.data.vendor, writer.data.vendor);
     window.if_responsive = time_to_settle(window, writer, reader);
     if (is_back)
         window.if_responsive = std::max(window.if_responsive,

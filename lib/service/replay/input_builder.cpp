@@ -28,8 +28,13 @@ std::optional<MonoTime> last_unheard_end(const ReaderScope& scope) {
 void add_unheard(const ReaderScope& scope, RoundInput& input) {
     const LateReader& reader = scope.reader;
     const bool is_keep_last = scope.group.meta.contract.history == ContractHistory::keep_last;
+    // A log's samples are sent in any case, and so are the repeats that they need.
+    const Doubts& doubts = input.reader.doubts;
+    const bool is_mere_repeat = reader.rule.kind != OrderingRule::Kind::log &&
+                                input.is_resend_only && doubts.lacks.empty() &&
+                                !doubts.order.follows_replay();
     if (has_frames(scope.group) || discovery::ignores_older_values(reader.data) ||
-        !(is_keep_last || reader.rule.drops_older()) || supplements_log(scope))
+        !(is_keep_last || reader.rule.drops_older() || is_mere_repeat) || supplements_log(scope))
         return;
     std::optional<MonoTime> until = last_unheard_end(scope);
     MonoTime link_returned =

@@ -126,7 +126,7 @@ bool Pair::step(const WriterEvidence& known, const Timing& timing, MonoTime now,
             window_.is_trusted = true;
             phase_ = Phase::open;
             due_ = now;
-        } else if (window_.may_await_heartbeat) {
+        } else if (window_.is_checked_twice) {
             add_competitor(known.received.value > 0, doubts.order);
         }
     }
@@ -165,7 +165,7 @@ void Pair::conclude(const WriterEvidence& known, MonoTime now, Doubts& doubts) {
     if (window_.is_between_hosts && (window_.may_drop || window_.may_reorder()) &&
         now < after(window_.since, window_.timeout))
         due_ = after(window_.since, window_.timeout);
-    if (window_.may_reorder() && window_.may_await_heartbeat)
+    if (window_.may_reorder() && window_.is_checked_twice)
         due_ = after(now, Timing::periodic_repair);
 }
 

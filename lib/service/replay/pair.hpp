@@ -55,15 +55,15 @@ struct Window {
     MonoTime since{};
     Duration if_responsive{};
     Duration timeout{};
-    Arrival after{0};                 // the reader needs no earlier sample of the writer
-    SequenceNumber written{};         // the writer had got this far before `since`
-    bool may_drop{false};             // the writer may drop samples that the reader needs
-    bool competes{false};             // its history may follow other writers' newer values
-    bool is_outage{false};            // the two were matched, and the reader was unreachable
-    bool is_writer_new{false};        // the reader was there first
-    bool is_trusted{false};           // the reader is taken to have what the writer holds
-    bool is_between_hosts{false};     // packets can be lost, so the evidence can mislead
-    bool may_await_heartbeat{false};  // see discovery::may_await_periodic_heartbeat()
+    Arrival after{0};              // the reader needs no earlier sample of the writer
+    SequenceNumber written{};      // the writer had got this far before `since`
+    bool may_drop{false};          // the writer may drop samples that the reader needs
+    bool competes{false};          // its history may follow other writers' newer values
+    bool is_outage{false};         // the two were matched, and the reader was unreachable
+    bool is_writer_new{false};     // the reader was there first
+    bool is_trusted{false};        // the reader is taken to have what the writer holds
+    bool is_between_hosts{false};  // packets can be lost, so the evidence can mislead
+    bool is_checked_twice{false};  // the history may come only with a periodic message
     // The writer is new and does not wait for readers, so its first samples may come as a history.
     bool writes_early{false};
 

@@ -146,8 +146,12 @@ std::vector<Guid> Settling::empty_writers(const ReaderScope& scope) const {
     std::vector<Guid> writers;
     for (const ServedGroup* group : scope.competing_groups()) {
         for (const auto& [guid, writer] : group->writers) {
-            if (writers.size() < most_writers && !group->authors.contains(writer.source) &&
-                pairs_.contains(guid) && !pairs_.at(guid).has_ended())
+            // A sample that waits for its ownership ruling is not stored yet.
+            const bool may_be_unknown =
+                !group->authors.contains(writer.source) ||
+                (!writer.is_resumed && group->undecided_until != MonoTime::min());
+            if (writers.size() < most_writers && may_be_unknown && pairs_.contains(guid) &&
+                !pairs_.at(guid).has_ended())
                 writers.push_back(guid);
         }
     }
@@ -642,6 +646,8 @@ void Settling::step(const ReaderScope& scope) {
         if (!pair.is_active() && pair.answer() != Pair::Answer::pending) continue;
         const WriterEvidence known = scope.evidence(writer, pair);
         const bool probes = pair.step(known, scope.timing, scope.now, doubts_);
+        if (known.has_backlog && doubts_.order.competing.contains(pair.traits.source))
+            add_histories_since(scope, known.first_written);
         // A silent writer with a persistence GUID is back as another endpoint.
         if (pair.answer() == Pair::Answer::none && sender_of(pair.traits.source) != nullptr)
             pair.on_end({}, doubts_);
@@ -657,6 +663,18 @@ void Settling::step(const ReaderScope& scope) {
         doubts_.order.may_be_rejected = true;
     check_backlogs(scope);
     drop_obsolete(scope);
+}
+
+// The reader may have had a backlog before the daemon. The histories that other writers have sent
+// the reader since then may be older.
+void Settling::add_histories_since(const ReaderScope& scope, MonoTime written) {
+    for (const auto& [writer, pair] : pairs_) {
+        const Window& window = pair.window();
+        if (window.competes && pair.phase() == Pair::Phase::settled && !pair.has_ended() &&
+            written < after(window.since, window.timeout) &&
+            scope.evidence(writer, pair).first_written < written)
+            doubts_.order.competing.insert(pair.traits.source);
+    }
 }
 
 // The daemon must not overwrite what a writer on the reader's host has written in an outage. So the

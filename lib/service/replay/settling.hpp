@@ -152,6 +152,7 @@ class Settling {
     void note_autodispose(const ReaderScope& scope, const Pair& pair, MonoTime heard);
     void ask_survivors(const ReaderScope& scope);
     void release_kept_back();
+    void add_histories_since(const ReaderScope& scope, MonoTime written);
     void monitor_link(const ReaderScope& scope);
     void check_backlogs(const ReaderScope& scope);
     void note_short_outage(const ReaderScope& scope, const Outage& outage);
