@@ -341,8 +341,8 @@ bool Settling::on_reader_answered(const ReaderScope& scope, std::optional<Outage
     if (outage && !is_long) note_short_outage(scope, *outage);
     for (const auto& [source, heard] : ended) {
         std::optional<MonoTime> since = short_outages_.unrepaired_since(heard);
-        // The repairs of live writers may follow the resend.
-        if (since) open_outage_windows(scope, {*since, Reachability::Silence::short_outage});
+        // The repairs of live writers may follow the resend. That leaves only the order in doubt.
+        if (since) open_outage_windows(scope, {scope.now, Reachability::Silence::short_outage});
         if (!since && is_long) since = outage->since;
         if (since) doubts_.add(source, {scope.progress.arrival_at(*since)}, resend_after_outage);
     }
