@@ -649,12 +649,12 @@ class ReaderJudge {
     }
 
     // Whether the writer had lost the reader at that time, in an outage of the link that the daemon
-    // cannot have seen, because it was down.
+    // cannot have seen, because it was down. The first 800 ms of a run look like discovery.
     [[nodiscard]] bool is_in_unseen_outage(const Writer& writer, Time time) const {
         if (reader_.is_remote == writer.is_remote) return false;
         return std::ranges::any_of(model_.outcome.link_down, [&](const Period& down) {
             const auto hides = [&](const Period& off) {
-                return off.from < down.from + 1s && down.to <= off.to;
+                return off.from < down.from + 1s && down.to <= off.to + 800ms;
             };
             return record_.started < down.from && down.from <= time &&
                    time < down.to + time_to_rediscover &&

@@ -17,6 +17,13 @@
 namespace durability::service {
 namespace {
 
+// See HostClock::host.
+std::size_t remote_host_of(const Publisher& publisher) {
+    const std::string& host = publisher.location.host;
+    const bool is_known = publisher.origin == Publisher::Origin::discovered && !host.empty();
+    return is_known ? std::hash<std::string>{}(host) : 0;
+}
+
 // The frames of a put, and those of store format 2, have no time. A live publisher's win.
 bool is_newer_frame(const OrderingRule& rule, const OrderedValue& one, const OrderedValue& other) {
     const OrderedValue& ended = one.is_live ? other : one;
@@ -149,8 +156,7 @@ WriterState recorded_state(const ServedGroup& group,
     state.overtaken = publisher.overtaken;
     state.endpoint = publisher.endpoint;
     state.restarted_after = publisher.restarted_after;
-    if (publisher.origin == Publisher::Origin::discovered && !publisher.location.host.empty())
-        state.host = std::hash<std::string>{}(publisher.location.host);
+    state.host = remote_host_of(publisher);
     if (group.meta.key.keyed) {
         state.autodisposes_after = publisher.autodisposed_at;
     } else if (reader.data.vendor != vendor::eprosima && !reader.is_daemon()) {
@@ -614,10 +620,13 @@ std::map<std::string, Guid> DomainFacts::newer_frames(const ServedGroup& group,
     rule.is_per_writer = false;
     const auto frame_of = [this](const Guid& author, const std::string& frame) {
         const PublisherLife& life = from_.publishers.life_of(author);
-        return OrderedValue{.id = {author, {}},
-                            .order = life.publisher.order_of(frame).value_or(WriteOrder{}),
-                            .is_live = life.publisher.is_live() &&
-                                       !life.publisher.inherited_frames.contains(frame)};
+        const bool is_live =
+            life.publisher.is_live() && !life.publisher.inherited_frames.contains(frame);
+        return OrderedValue{
+            .id = {author, {}},
+            .order = life.publisher.order_of(frame).value_or(WriteOrder{}),
+            .is_live = is_live,
+            .host_clock = {remote_host_of(life.publisher), is_live ? store::max_arrival : 0}};
     };
     std::map<std::string, Guid> newer;
     for (const ServedGroup* rival : competing_groups(group, reader)) {
