@@ -9,6 +9,7 @@
 #include "service/rules/topic_kind.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <tuple>
 
 namespace durability::service {
@@ -153,7 +154,7 @@ std::optional<Loss> Recorder::loss_of_gap(const ServedGroup& group,
                                           Now now) {
     const Guid& writer = source.data.guid;
     const auto* const owner = participant_.spdp().find(writer.prefix);
-    skipped.may_be_new_match = owner != nullptr && owner->has_sent_directed;
+    skipped.may_be_new_match = is_new_match(writer.prefix);
     skipped.first_sent = participant_.early_data().first_of(writer);
     SkippedRange if_new = skipped;
     if_new.may_be_new_match = true;
@@ -224,12 +225,14 @@ void Recorder::skip(ServedGroup& group,
     batch_.mark(group.handle, range.writer, range.number);
 }
 
+bool Recorder::is_new_match(const GuidPrefix& participant) const {
+    const auto* const owner = participant_.spdp().find(participant);
+    return owner != nullptr && owner->has_sent_directed;
+}
+
 void Recorder::review_matches(Now now) {
-    const auto is_new_match = [this](const GuidPrefix& participant) {
-        const auto* const owner = participant_.spdp().find(participant);
-        return owner != nullptr && owner->has_sent_directed;
-    };
-    for (const AssumedMatches::Gap& gap : assumed_matches_.take_disproved(is_new_match, now.mono)) {
+    const auto is_new = std::bind_front(&Recorder::is_new_match, this);
+    for (const AssumedMatches::Gap& gap : assumed_matches_.take_disproved(is_new, now.mono)) {
         ServedGroup* const group = context_.groups.of_writer(gap.writer);
         if (group == nullptr || group->policy.is_cover()) continue;
         const SourceWriter& source = group->writers.at(gap.writer);

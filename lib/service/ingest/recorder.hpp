@@ -91,6 +91,8 @@ class Recorder {
         SequenceNumber received;
         MonoTime since{};
     };
+    // Whether the participant's writers have matched the daemon's readers anew in this run.
+    [[nodiscard]] bool is_new_match(const GuidPrefix& participant) const;
     [[nodiscard]] std::optional<Loss> loss_of_gap(const ServedGroup& group,
                                                   const SourceWriter& source,
                                                   SkippedRange skipped,

@@ -103,6 +103,11 @@ void DeliveryTable::wake_reader(const Guid& reader) {
         due_.set(match.key, MonoTime::min());
 }
 
+void DeliveryTable::wake_participant(const GuidPrefix& participant) {
+    for (const Match& match : of_participant(participant))
+        due_.set(match.key, MonoTime::min());
+}
+
 void DeliveryTable::wake_active() {
     for (const DeliveryKey& key : active_)
         due_.set(key, MonoTime::min());

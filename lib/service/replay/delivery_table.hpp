@@ -44,6 +44,7 @@ class DeliveryTable {
     void wake_active();
     std::vector<Delivery*> wake_topic(const std::string& topic);  // returns them
     void wake_reader(const Guid& reader);
+    void wake_participant(const GuidPrefix& participant);
     [[nodiscard]] std::vector<DeliveryKey> take_due(MonoTime now) { return due_.take(now); }
     void schedule(const Delivery& delivery, MonoTime due);
     [[nodiscard]] MonoTime next_deadline() const { return due_.first(); }

@@ -113,7 +113,7 @@ bool is_outlived(const PublisherLife& life,
     return life.publisher.origin == Publisher::Origin::discovered &&
            std::ranges::any_of(others, [&](const PublisherLife* other) {
                return other != &life &&
-                      (has_outlived(*other, life) || has_outlasted(*other, life)) &&
+                      (has_outlived(*other, life) || has_answered_instead(*other, life)) &&
                       was_live_with(*other, reader) &&
                       discovery::could_discover(other->publisher.location, reader.location);
            });

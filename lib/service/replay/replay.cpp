@@ -351,10 +351,9 @@ void Replay::tick_probes(Now now) {
 
 void Replay::tick_host_polls(MonoTime now) {
     for (const GuidPrefix& participant : host_polls_.tick(now)) {
-        for (const auto& [reader, key] : deliveries_.of_participant(participant)) {
+        for (const auto& [reader, key] : deliveries_.of_participant(participant))
             deliveries_.find(key)->on_host_answered(reader, now);
-            deliveries_.wake(*deliveries_.find(key));
-        }
+        deliveries_.wake_participant(participant);
     }
 }
 
@@ -363,10 +362,8 @@ void Replay::tick(Now now) {
     offer_copies();
     tick_probes(now);
     tick_host_polls(now.mono);
-    for (const GuidPrefix& participant : awaited_.take_ended()) {
-        for (const DeliveryTable::Match& match : deliveries_.of_participant(participant))
-            deliveries_.wake(*deliveries_.find(match.key));
-    }
+    for (const GuidPrefix& participant : awaited_.take_ended())
+        deliveries_.wake_participant(participant);
     hide_idle(now);
     for (const DeliveryKey& key : deliveries_.take_due(now.mono)) {
         Delivery& delivery = *deliveries_.find(key);

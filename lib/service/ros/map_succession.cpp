@@ -25,7 +25,7 @@ bool has_outlived(const PublisherLife& later, const PublisherLife& earlier) {
            later.answer_order > earlier.end_order;
 }
 
-bool has_outlasted(const PublisherLife& later, const PublisherLife& silent) {
+bool has_answered_instead(const PublisherLife& later, const PublisherLife& silent) {
     return silent.probe_order != 0 && later.answer_order > silent.probe_order;
 }
 

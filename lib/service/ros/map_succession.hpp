@@ -12,7 +12,7 @@ namespace durability::service {
 
 // Whether `later` has answered since a probe that `silent` has not answered. The map of `later` may
 // then have replaced a map that was newer than that of `silent`.
-[[nodiscard]] bool has_outlasted(const PublisherLife& later, const PublisherLife& silent);
+[[nodiscard]] bool has_answered_instead(const PublisherLife& later, const PublisherLife& silent);
 
 // Whether `earlier` has ended, and one of `others` has published a map since then or has outlived
 // it with one. That map must reach the readers of `earlier`.
