@@ -258,6 +258,7 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"a silent publisher's map is older than one that a survivor has replaced", 527875059},
         {"a tool runs again confined, while an older frame of another host remains", 563369681},
         {"two publishers of one remote node place a frame, and the older arrives last", 619668438},
+        {"a subscriber starts after an outage, and another daemon there returns", 136017023},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

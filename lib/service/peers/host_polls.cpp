@@ -69,6 +69,7 @@ bool HostPolls::probe(Poll& poll, MonoTime now) {
 }
 
 // A participant whose lease has just expired here may still know the daemon, and would not answer.
+// So the poll cannot end before that participant has returned.
 bool HostPolls::are_announcements_answered(const GuidPrefix& participant, MonoTime now) const {
     const discovery::Spdp& spdp = ingest_.spdp();
     const discovery::RemoteParticipant* const remote = spdp.find(participant);
@@ -77,7 +78,8 @@ bool HostPolls::are_announcements_answered(const GuidPrefix& participant, MonoTi
         return false;
     const IpAddress address = remote->metatraffic->locators.front().ip();
     return std::ranges::none_of(spdp.missed(now), [&](const discovery::MissedParticipant& missed) {
-        return std::ranges::count(missed.metatraffic->locators, address, &Locator::ip) > 0;
+        return spdp.find(missed.metatraffic->prefix) == nullptr &&
+               std::ranges::count(missed.metatraffic->locators, address, &Locator::ip) > 0;
     });
 }
 
