@@ -119,7 +119,7 @@ class DuplicateJudge {
              ++later) {
             if (model_.written(later) > copy.at) break;
             const Writer& other = model_.writer_of(later);
-            has_missed = has_missed || model_.received(later) == never;
+            has_missed = has_missed || (model_.received(later) == never && matches(other, reader_));
             has_restarted = has_restarted || (&other != &writer && other.program == writer.program);
         }
         return has_missed && has_restarted;

@@ -106,8 +106,7 @@ class ReaderJudge {
         if (!model_.is_value(operation) && !model_.disposes(operation)) return;
         const bool is_older = state.newest && rank(sample) < rank(*state.newest);
         if (!is_older) state.newest = sample;
-        if (!passes || (topic_.is_by_source && state.last && rank(sample) < rank(*state.last)))
-            return;
+        if (!passes || (state.last && loses_by_timestamp(sample, *state.last))) return;
         // A duplicate of the reader's current value changes nothing. Nor does a value that comes
         // again in one sample with its autodispose.
         const bool is_current = state.last && rank(*state.last) == rank(sample);
@@ -126,6 +125,14 @@ class ReaderJudge {
         } else if (!state.overwrite) {
             state.overwrite = sample;
         }
+    }
+
+    // The daemon's write-dispose has the timestamp of its value. A tie goes to the same sender, and
+    // to the lower GUID, which is the writer's.
+    [[nodiscard]] bool loses_by_timestamp(const Sample& sample, const Sample& last) const {
+        const bool wins_tie = sample.operation == last.operation && last.sender == Sender::daemon &&
+                              (topic_.keys == 0 || last.is_write_dispose);
+        return topic_.is_by_source && rank(sample) < rank(last) && !wins_tie;
     }
 
     [[nodiscard]] bool is_forbidden(const Sample& sample) const {
@@ -649,12 +656,14 @@ class ReaderJudge {
     }
 
     // Whether the writer had lost the reader at that time, in an outage of the link that the daemon
-    // cannot have seen, because it was down. The first 800 ms of a run look like discovery.
-    [[nodiscard]] bool is_in_unseen_outage(const Writer& writer, Time time) const {
+    // cannot have seen, because it was down. The outage may outlast the downtime by `overhang`.
+    [[nodiscard]] bool is_in_unseen_outage(const Writer& writer,
+                                           Time time,
+                                           Time overhang = {}) const {
         if (reader_.is_remote == writer.is_remote) return false;
         return std::ranges::any_of(model_.outcome.link_down, [&](const Period& down) {
             const auto hides = [&](const Period& off) {
-                return off.from < down.from + 1s && down.to <= off.to + 800ms;
+                return off.from < down.from + 1s && down.to <= off.to + overhang;
             };
             return record_.started < down.from && down.from <= time &&
                    time < down.to + time_to_rediscover &&
@@ -663,9 +672,10 @@ class ReaderJudge {
     }
 
     // Whether a writer has sent the sample when it found the reader again after such an outage.
+    // Through Wi-Fi, a working link also takes up to 500 ms to answer a new daemon.
     [[nodiscard]] bool follows_unseen_outage(const Sample& sample) const {
         return sample.sender == Sender::writer &&
-               is_in_unseen_outage(model_.writer_of(sample.operation), sample.at);
+               is_in_unseen_outage(model_.writer_of(sample.operation), sample.at, 500ms);
     }
 
     // When the daemon has decided on the reader's first history at the latest.

@@ -150,7 +150,7 @@ SourceWriter& SourceTable::add_writer(ServedGroup& group,
                              (added.source == writer.guid || of(added.source).is_live());
     // A writer on another host that answers late may have been out of the readers' reach too.
     const bool has_stayed = stop_awaiting(group, added.source) && is_same_run &&
-                            (location.is_local || now <= after(group.opened, Timing::unreachable));
+                            (location.is_local || now <= after(group.opened, Timing::host_answer));
     added.appeared = has_stayed ? MonoTime::min() : now;
     context_.groups.index_writer(writer.guid, group);
     return added;

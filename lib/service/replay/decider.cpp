@@ -66,6 +66,14 @@ std::vector<Guid> evictable_sources(const ReaderScope& scope) {
             !has_only_expired(scope, writer))
             sources.push_back(pair.traits.source);
     }
+    // The reader also keeps what a writer has sent before its end.
+    for (const ServedGroup* group : scope.competing_groups()) {
+        if (group == &scope.group) continue;
+        for (const Guid& source : group->authors) {
+            const WriterState state = scope.facts.writer_state(*group, source, scope.reader);
+            if (state.has_ended && state.is_heard && !state.is_foreign) sources.push_back(source);
+        }
+    }
     return sources;
 }
 

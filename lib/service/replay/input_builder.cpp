@@ -11,17 +11,36 @@
 namespace durability::service {
 namespace {
 
-// When a writer was last heard that has ended, or is silent, and may have unrecorded samples. The
-// backlogs of writers that were discovered with it are no newer.
-std::optional<MonoTime> last_unheard_end(const ReaderScope& scope) {
-    MonoTime last = scope.reader.settling.unheard().last_unheard_end();
+// The writers that have ended, or are silent, and may have unrecorded samples, with the time of the
+// last one. The backlogs of writers that were discovered together with such a writer are no newer.
+std::map<Guid, MonoTime> unheard_ends(const ReaderScope& scope) {
+    if (!scope.decider().has_windows()) return {};
+    std::map<Guid, MonoTime> ends = scope.reader.settling.unheard().ended();
     for (const auto& [writer, pair] : scope.reader.settling.pairs()) {
         if (pair.answer() != Pair::Answer::none) continue;
         const WriterEvidence known = scope.evidence(writer, pair);
-        if (known.is_unheard) last = std::max(last, known.heard);
+        if (known.is_unheard) ends.emplace(writer, known.heard);
     }
-    if (last == MonoTime::min() || !scope.decider().has_windows()) return std::nullopt;
-    return after(last, Timing::endpoint_discovery);
+    std::erase_if(ends, [](const auto& end) { return end.second == MonoTime::min(); });
+    for (auto& [writer, heard] : ends)
+        heard = after(heard, Timing::endpoint_discovery);
+    return ends;
+}
+
+// A writer that has ended unheard, or has not answered since the reader's outage, may have replaced
+// its own values.
+void mark_unheard(const std::map<Guid, MonoTime>& ends,
+                  const std::map<Guid, MonoTime>& unanswered,
+                  MonoTime until,
+                  RoundInput& input) {
+    for (auto& writer : input.writers) {
+        WriterState& state = writer.second;
+        const auto is_in = [&](const std::map<Guid, MonoTime>& writers) {
+            return writers.contains(writer.first) || writers.contains(state.endpoint);
+        };
+        if (is_in(ends) || is_in(unanswered)) state.ended_unseen = until;
+        if (is_in(unanswered)) state.was_beside_reader = true;
+    }
 }
 
 // Which values a writer may have replaced at the reader, in an outage that it has not outlived.
@@ -30,13 +49,15 @@ void add_unheard(const ReaderScope& scope, RoundInput& input) {
     const bool is_keep_last = scope.group.meta.contract.history == ContractHistory::keep_last;
     // A log's samples are sent in any case, and so are the repeats that they need.
     const Doubts& doubts = input.reader.doubts;
-    const bool is_mere_repeat = reader.rule.kind != OrderingRule::Kind::log &&
-                                input.is_resend_only && doubts.lacks.empty() &&
-                                !doubts.order.follows_replay();
+    const bool only_repeats = reader.rule.kind != OrderingRule::Kind::log && input.is_resend_only &&
+                              doubts.lacks.empty() && !doubts.order.follows_replay();
     if (has_frames(scope.group) || discovery::ignores_older_values(reader.data) ||
-        !(is_keep_last || reader.rule.drops_older() || is_mere_repeat) || supplements_log(scope))
+        !(is_keep_last || reader.rule.drops_older() || only_repeats) || supplements_log(scope))
         return;
-    std::optional<MonoTime> until = last_unheard_end(scope);
+    const std::map<Guid, MonoTime> ends = unheard_ends(scope);
+    std::optional<MonoTime> until;
+    for (const auto& [writer, end] : ends)
+        until = std::max(until, std::optional(end));
     MonoTime link_returned =
         std::max(reader.settling.unheard().link_returned(), reader.request.unheard_at_siblings);
     bool was_cut_off = reader.settling.unheard().has_cut_off_writer() ||
@@ -60,13 +81,8 @@ void add_unheard(const ReaderScope& scope, RoundInput& input) {
     input.reader.left_at = reader.request.left_at;
     input.gaps.was_matched = reader.settling.unheard().has_writer_of_last_run();
     input.gaps.unheard_after = std::max(scope.progress.arrival_at(*until), input.backlog.last);
-    // A writer that has not answered since the outage may have replaced its own values.
     const auto& unanswered = reader.settling.unheard().unanswered();
-    for (auto& [source, state] : input.writers) {
-        if (!unanswered.contains(source) && !unanswered.contains(state.endpoint)) continue;
-        state.ended_unseen = until;
-        state.was_beside_reader = true;
-    }
+    mark_unheard(ends, unanswered, *until, input);
     const auto was_beside = [](const auto& entry) { return entry.second.was_beside_reader; };
     input.reader.has_only_first_history = reader.request.was_never_served && !reader.has_decided &&
                                           unanswered.empty() &&

@@ -45,9 +45,10 @@ class UnheardWriters {
     // A writer on any host has ended before the daemon had caught up with it.
     void on_unheard_end(const Guid& writer, MonoTime last_heard) {
         ended_[writer] = last_heard;
-        if (ended_.size() > most_writers) ended_ = {{Guid{}, last_unheard_end()}};
+        if (ended_.size() > most_writers) ended_ = {{Guid{}, latest(ended_)}};
     }
-    [[nodiscard]] MonoTime last_unheard_end() const { return latest(ended_); }
+    // When each of those writers was last heard.
+    [[nodiscard]] const std::map<Guid, MonoTime>& ended() const { return ended_; }
 
     // The suspects that have ended without a goodbye, and the writers that have not answered.
     [[nodiscard]] std::vector<Guid> vanished() const {
@@ -88,7 +89,7 @@ class UnheardWriters {
     std::map<Guid, MonoTime> suspects_;
     std::map<Guid, MonoTime> unanswered_;
     std::set<Guid> unlocated_;
-    std::map<Guid, MonoTime> ended_;  // when each was last heard
+    std::map<Guid, MonoTime> ended_;
 };
 
 }  // namespace durability::service

@@ -78,7 +78,10 @@ class RepeatCheck {
         const WriterShare* const share = round_.input().share(sample_.id.writer);
         const bool has_sender =
             share != nullptr || round_.input().reader.acknowledged.contains(sample_.arrival);
-        if (rule_.by_source_timestamp && has_sender && !sample_.is_left && !may_be_rejected())
+        // The daemon's write-dispose has the timestamp of the value itself.
+        const bool may_be_tied = order_.has_false_disposes && order_.is_overtaken(sample_);
+        if (rule_.by_source_timestamp && has_sender && !sample_.is_left && !may_be_rejected() &&
+            !may_be_tied)
             return true;
         if (share == nullptr) return false;
         const bool follows_replay =

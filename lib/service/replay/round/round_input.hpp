@@ -118,7 +118,7 @@ struct StoreGaps {
     bool was_matched{false};            // the daemon's last run saw that writer match the reader
     bool has_unrecorded_writer{false};  // which matches the reader
     bool evicts{false};                 // a contract of the topic is KEEP_LAST
-    // The live writers of other groups, whose history may hold values that the store has evicted.
+    // The writers of other groups that may have sent the reader values which the store has evicted.
     std::vector<Guid> evictable{};
 
     [[nodiscard]] bool has_lost_values() const { return !missed.empty() || !evictable.empty(); }
