@@ -115,11 +115,17 @@ ReplayWriter::Place ReplayWriter::find(const Guid& reader) const {
 }
 
 void ReplayWriter::prepare(std::vector<ReplayShare> shares, const HistoryOrder& order) {
+    // Taken before any share is numbered, so that the readers of a process get the same numbers.
+    SequenceNumber used{0};
+    for (const ReplayShare& share : shares) {
+        const Process* const process = find(share.reader).process;
+        if (process != nullptr && share.needs_new_numbers) used = process->numbers.last();
+    }
     if (shares.size() > 1 || (shares.size() == 1 && !shares.front().reserved.empty())) {
         std::vector<ArrivalRange> owed;
         std::vector<ArrivalRange> open;
         Process* process = nullptr;
-        SequenceNumber above{0};
+        SequenceNumber above = used;
         for (const ReplayShare& share : shares) {
             owed.insert(owed.end(), share.owed.begin(), share.owed.end());
             owed.insert(owed.end(), share.reserved.begin(), share.reserved.end());
@@ -144,19 +150,21 @@ void ReplayWriter::prepare(std::vector<ReplayShare> shares, const HistoryOrder& 
                                     first.empty() ? above : first.back().last);
     }
     for (const ReplayShare& share : shares)
-        prepare(find(share.reader), share, order);
+        prepare(find(share.reader), share, order, used);
 }
 
 void ReplayWriter::prepare(const Place& place,
                            const ReplayShare& share,
-                           const HistoryOrder& order) {
+                           const HistoryOrder& order,
+                           SequenceNumber used) {
     const auto [process, target] = place;
     if (target == nullptr || (target->begun() && !target->has_its_share())) return;
     Process::Prepared& prepared = process->prepared[share.reader];
     const bool is_single_use =
         share.largest_payload > replay_pace::poll_octets && target->may_take_large_fragments();
     const SequenceNumber first_fresh = next(process->numbers.last());
-    SequenceNumber above = is_single_use ? previous(first_fresh) : target->share().high();
+    SequenceNumber above =
+        is_single_use ? previous(first_fresh) : std::max(used, target->share().high());
     prepared.owned = process->numbers.assign(order.sorted(share.owed), above).owned;
     if (!prepared.owned.empty()) above = prepared.owned.back().last;
     prepared.open = process->numbers.assign(order.sorted(share.open), above).owned;

@@ -50,6 +50,8 @@ struct ReplayShare {
     // A superset of `owed` that is numbered with it, for a reader of the process that is not
     // discovered yet and needs more. Ascending; empty: only `owed`.
     std::vector<ArrivalRange> reserved{};
+    // The reader may have had a sample of `owed` under its old number, and must take it again.
+    bool needs_new_numbers{false};
 };
 
 // Stands for all processes that were forgotten and may return; no process has this name.
@@ -179,7 +181,11 @@ class ReplayWriter {
     };
     [[nodiscard]] Place find(const Guid& reader) const;
     [[nodiscard]] Process& process_of(const GuidPrefix& name);
-    void prepare(const Place& place, const ReplayShare& share, const HistoryOrder& order);
+    // The share gets no number up to `used`.
+    void prepare(const Place& place,
+                 const ReplayShare& share,
+                 const HistoryOrder& order,
+                 SequenceNumber used);
     [[nodiscard]] ReplayContext context(Process& process, const ReplayReader& reader);
     // The first number that the reader must not get yet. max_sequence_number: none.
     [[nodiscard]] static SequenceNumber barrier_of(const Process& process,

@@ -146,6 +146,22 @@ Answer Model::is_of_owner(std::size_t operation) const {
     return answer;
 }
 
+// A program that restarts with its database has a backlog, and so may a writer that starts beside
+// it.
+bool Model::awaits_restarted_program(std::size_t operation) const {
+    const Time arrived = received(operation);
+    for (std::size_t writer = 0; writer < scenario.writers.size() && arrived != never; ++writer) {
+        const Time start = outcome.writers[writer].life.from;
+        const auto interrupts = [&](const Period& down) {
+            return start <= arrived && arrived <= down.from && down.from < start + 2s;
+        };
+        if (scenario.writers[writer].program != writer &&
+            std::ranges::any_of(outcome.daemon_down, interrupts))
+            return true;
+    }
+    return false;
+}
+
 bool Model::may_be_lost_waiting(std::size_t operation) const {
     const std::vector<Period>& outages = outcome.daemon_down;
     // Each start first waits for the backlogs of all writers.
@@ -154,7 +170,8 @@ bool Model::may_be_lost_waiting(std::size_t operation) const {
                Period{before.to, after.from}.overlaps({received(operation), received(operation)});
     };
     if (scenario.topic.is_exclusive && !outcome.operations[operation].is_held &&
-        std::ranges::adjacent_find(outages, is_short_run) != outages.end())
+        (std::ranges::adjacent_find(outages, is_short_run) != outages.end() ||
+         awaits_restarted_program(operation)))
         return true;
     // A sample that is in flight at a stop reaches the daemon in its next run.
     auto second = std::ranges::upper_bound(outages, written(operation), {}, &Period::from);

@@ -129,6 +129,7 @@ class Model {
     [[nodiscard]] bool was_seen(std::size_t operation) const {
         return std::min(received(operation), outcome.operations[operation].first_seen) != never;
     }
+    [[nodiscard]] bool awaits_restarted_program(std::size_t operation) const;
     [[nodiscard]] Answer is_claimed(std::size_t operation, std::size_t stronger) const;
     [[nodiscard]] bool is_gone(std::size_t writer, Time time) const;
 

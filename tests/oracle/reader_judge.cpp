@@ -436,6 +436,19 @@ class ReaderJudge {
         });
     }
 
+    // Whether the value's own writer has disposed the instance by that time, and nothing revives
+    // it.
+    [[nodiscard]] bool is_disposed_again(std::size_t value, Time time) const {
+        bool is_disposed = false;
+        for (std::size_t later = value + 1; later < model_.scenario.operations.size(); ++later) {
+            if (model_.instance_of(later) != model_.instance_of(value)) continue;
+            if (model_.is_value(later)) return false;
+            is_disposed = is_disposed || (model_.disposes(later) && model_.written(later) <= time &&
+                                          &model_.writer_of(later) == &model_.writer_of(value));
+        }
+        return is_disposed;
+    }
+
     void judge_harm(const State& state) {
         if (!state.direct || rank(*state.last) >= rank(*state.direct)) return;
         const std::size_t newer = state.direct->operation;
@@ -447,6 +460,9 @@ class ReaderJudge {
         // The writers' own last sample is outdated, and the log ends in the state of a newer one.
         if (is_log() && state.newest->operation > newer && !state.newest->is_autodispose &&
             is_disposed == model_.disposes(state.newest->operation))
+            return;
+        if (is_log() && model_.disposes(state.last->operation) &&
+            is_disposed_again(newer, state.last->at))
             return;
         // Without the daemon, the end of the newer value's writer has disposed the instance too.
         if (is_disposed && is_log() && model_.may_dispose_at_end(index_, newer, state.last->at))
@@ -733,6 +749,17 @@ class ReaderJudge {
                                                                     : Cause::none;
     }
 
+    // A daemon awaits a stored writer for 30 s. Whether it has gone down again in that time, after
+    // the reader's start, and so has never learned of the writer's end.
+    [[nodiscard]] bool is_awaited_at_restart(Time end) const {
+        const auto hides = [&](const Period& first, const Period& second) {
+            return first.overlaps({end, end}) && record_.started < second.from &&
+                   second.from < first.to + 30s;
+        };
+        const std::vector<Period>& downtimes = model_.outcome.daemon_down;
+        return std::ranges::adjacent_find(downtimes, hides) != downtimes.end();
+    }
+
     // Whether the reader may have a newer operation that the daemon could not get. The daemon knows
     // neither the key nor the time of such an operation.
     [[nodiscard]] bool may_have_missed_newer(std::size_t operation) const {
@@ -747,7 +774,8 @@ class ReaderJudge {
                 other > operation && reader_.is_remote && writer.is_remote &&
                 model_.instance_of(other) == model_.instance_of(operation);
             const Time end = model_.record_of_writer(other).life.to;
-            if (end != never && record_.started < end + owner_lease &&
+            if (end != never &&
+                (record_.started < end + owner_lease || is_awaited_at_restart(end)) &&
                 !model_.is_connected(writer, {end, end + owner_lease}) &&
                 (has(operation) || is_replaced_beside_reader ||
                  model_.may_seem_alive(operation, record_.started)))

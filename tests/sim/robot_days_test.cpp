@@ -196,6 +196,7 @@ TEST_CASE("robot days: rare situations of crash cover beyond the usual seeds", "
         {"a replay writer that is hidden after a repeat must not repeat again", 905771081},
         {"a first frame is late on a slow link, and a tool then replaces it", 142270987},
         {"a confined subscriber starts just before a publisher of two messages crashes", 251418192},
+        {"a frame is published anew while the old message crosses the link", 165413097},
     }));
     INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);
     const Plan plan = generate_day_with_launches(seed);
@@ -259,6 +260,8 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"a tool runs again confined, while an older frame of another host remains", 563369681},
         {"two publishers of one remote node place a frame, and the older arrives last", 619668438},
         {"a subscriber starts after an outage, and another daemon there returns", 136017023},
+        {"a remote publisher's frame arrives after a newer one, whose publisher ends", 165409637},
+        {"a link returns for a moment, in which only the subscriber gets a value", 165411991},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

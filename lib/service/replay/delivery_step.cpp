@@ -454,6 +454,8 @@ void Delivery::give_numbers() {
         const ArrivalSet tail = reader->tail();
         share.open = tail.ranges();
         progress_.note_open_tail(key_, tail);
+        // A reader that is matched anew would drop a repeat whose number it has had before.
+        share.needs_new_numbers = reader->was_served_before() && !reader->decision.repeats.empty();
         share.largest_payload = reader->decision.largest_payload;
         share.ends_sets = reader->data.qos.presentation.coherent_access &&
                           !discovery::peer_facts(reader->data.vendor).ignores_coherent_sets;

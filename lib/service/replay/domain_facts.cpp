@@ -620,13 +620,15 @@ std::map<std::string, Guid> DomainFacts::newer_frames(const ServedGroup& group,
     rule.is_per_writer = false;
     const auto frame_of = [this](const Guid& author, const std::string& frame) {
         const PublisherLife& life = from_.publishers.life_of(author);
-        const bool is_live =
-            life.publisher.is_live() && !life.publisher.inherited_frames.contains(frame);
-        return OrderedValue{
-            .id = {author, {}},
-            .order = life.publisher.order_of(frame).value_or(WriteOrder{}),
-            .is_live = is_live,
-            .host_clock = {remote_host_of(life.publisher), is_live ? store::max_arrival : 0}};
+        OrderedValue value{.id = {author, {}},
+                           .order = life.publisher.order_of(frame).value_or(WriteOrder{})};
+        value.host_clock.host = remote_host_of(life.publisher);
+        if (life.publisher.inherited_frames.contains(frame)) return value;
+        value.is_live = life.publisher.is_live();
+        if (life.ended != MonoTime::min())
+            value.host_clock.valid_through = from_.progress.arrival_at(life.ended);
+        if (value.is_live) value.host_clock.valid_through = store::max_arrival;
+        return value;
     };
     std::map<std::string, Guid> newer;
     for (const ServedGroup* rival : competing_groups(group, reader)) {

@@ -10,6 +10,7 @@
 #include "service/peers/peer_services.hpp"
 #include "service/replay/late_reader.hpp"
 #include "service/replay/reachability.hpp"
+#include "service/replay/reader_progress.hpp"
 
 #include <set>
 #include <string>
@@ -26,6 +27,7 @@ class DomainFacts final : public DeliveryFacts {
         const CoverJudge& cover;
         const PeerServices& peers;
         const Reachability& reachability;
+        const ReaderProgress& progress;
     };
     DomainFacts(const Context& context, const Sources& sources)
         : context_(context), from_(sources) {}

@@ -36,6 +36,7 @@ void Pair::open(const Window& window) {
 void Pair::ask(const WriterEvidence& known, MonoTime now) {
     const bool is_silent = answer_ == Answer::none && known.heard <= asked_;
     if (is_silent || answer_ == Answer::pending) return;
+    has_returned_ = answer_ == Answer::none;
     asked_ = now;
     received_ = known.received;
     answer_ = Answer::pending;
@@ -44,7 +45,7 @@ void Pair::ask(const WriterEvidence& known, MonoTime now) {
 
 void Pair::on_answer(SequenceRange held, MonoTime now) {
     const Answer before = std::exchange(answer_, Answer::given);
-    has_ended_ = false;
+    has_ended_ = has_returned_ = false;
     if (before == Answer::given) return;
     // Fast DDS lowers its last number when it drops an unregistered instance.
     const SequenceNumber last = std::max(held.last, received_);

@@ -115,6 +115,11 @@ class Pair {
     [[nodiscard]] SequenceRange held() const { return held_; }  // by the last answer
     [[nodiscard]] MonoTime asked() const { return asked_; }
     [[nodiscard]] bool has_ended() const { return has_ended_; }
+    // Whether the silent writer's process was heard again, and the writer has not answered since.
+    // The reader may have got later samples in that moment.
+    [[nodiscard]] bool has_returned_unanswered(MonoTime last_heard) const {
+        return has_returned_ || (answer_ == Answer::none && last_heard > asked_);
+    }
     // The writer ended in its window, and is only assumed to have sent the reader its history.
     [[nodiscard]] bool is_assumed() const { return is_assumed_ && traits.serves_history; }
     // Whether a window has settled, so that the reader has the writer's own history.
@@ -144,6 +149,7 @@ class Pair {
     bool is_last_probe_{false};  // the window had ended at `probed_`
     bool has_window_{false};
     bool has_ended_{false};
+    bool has_returned_{false};  // before `asked_`; see has_returned_unanswered()
     bool is_assumed_{false};
 };
 

@@ -137,8 +137,8 @@ class Replay {
     Reachability reachability_;
     HostPolls host_polls_;
     AwaitedTraffic awaited_;
-    DomainFacts facts_;
     ReaderProgress progress_;
+    DomainFacts facts_;
     ReplayWriters writers_;
     DeliveryTable deliveries_;
     PayloadFetcher fetcher_;

@@ -312,11 +312,12 @@ void Settling::ask_survivors(const ReaderScope& scope) {
 void Settling::on_end(const ReaderScope& scope, const EndedWriter& ended) {
     if (const auto pair = pairs_.find(ended.writer); pair != pairs_.end()) {
         const bool is_news = !pair->second.has_ended();
+        const bool was_back = is_news && pair->second.has_returned_unanswered(ended.last_heard);
         note_autodispose(scope, pair->second, ended.last_heard);
         pair->second.on_end(ended, doubts_);
         if (is_news) ask_survivors(scope);
         if (ended.has_exited && scope.decider().has_windows()) last_exit_ = scope.now;
-        if (ended.is_unheard) unheard_.on_unheard_end(ended.writer, ended.last_heard);
+        if (ended.is_unheard || was_back) unheard_.on_unheard_end(ended.writer, ended.last_heard);
         if (is_beside_remote_reader(scope, pair->second))
             unheard_.suspect(ended.writer, ended.has_exited ? ended.last_heard : MonoTime::max());
     }

@@ -507,6 +507,24 @@ class DayRules {
                published(newer) - published(older) <= clock_error;
     }
 
+    // Whether a frame of the daemon's message was published anew while that message crossed the
+    // link. The daemon then withdraws the message, and sends its other frames again.
+    [[nodiscard]] bool is_recalled(const Reception& first) const {
+        if (!first.daemon || first.message.frames.empty()) return false;
+        const std::size_t own = plan_.messages[first.message.value].publisher;
+        const Period crossing{first.at - 2 * plan_.link_delay - time_in_flight,
+                              first.at + plan_.link_delay + time_in_flight};
+        for (std::size_t other = 0; other < plan_.messages.size(); ++other) {
+            const auto& message = plan_.messages[other];
+            if (other != first.message.value &&
+                crossing.contains({published(other), published(other)}) &&
+                timeline_.publishers[message.publisher].topic == timeline_.publishers[own].topic &&
+                concern_the_same(first.message, message.content))
+                return true;
+        }
+        return false;
+    }
+
     [[nodiscard]] std::optional<Fault> check_order(const EndpointLife& subscriber,
                                                    const EndpointLife& publisher,
                                                    std::span<const Reception> received,
@@ -521,7 +539,8 @@ class DayRules {
             if (message.value == extra.value && (other < index || !received[other].daemon)) {
                 if (!is_kept_ && !is_cut_off_soon(subscriber, publisher, written) &&
                     !met_unobserved(subscriber, publisher) &&
-                    !is_unclassified(subscriber, publisher.life.to))
+                    !is_unclassified(subscriber, publisher.life.to) &&
+                    !is_recalled(received[other]))
                     return Fault::duplicate;
                 fault = Fault::resent;
             }
