@@ -472,8 +472,9 @@ void Delivery::on_writer_ended(const EndedWriter& ended, MonoTime now) {
         reader.settling.on_end(scope(reader, now), ended);
         if (ended.group != &group_ || reader.state == State::done) continue;
         // The writer's last value may still be sent in the open tail.
-        reader.round.on_writer_ended(
-            ended.source, facts_.writer_state(group_, ended.source, reader).autodisposed_at);
+        const WriterState state = facts_.writer_state(group_, ended.source, reader);
+        // A restarted program keeps its source live.
+        if (state.has_ended) reader.round.on_writer_ended(ended.source, state.autodisposed_at);
         if (reader.round.writer(ended.source).may_dispose()) reader.may_get_dispose = true;
     }
 }

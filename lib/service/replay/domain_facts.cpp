@@ -24,6 +24,24 @@ std::size_t remote_host_of(const Publisher& publisher) {
     return is_known ? std::hash<std::string>{}(host) : 0;
 }
 
+// An inherited frame is from an earlier run of the publisher's node.
+OrderedValue frame_value(const Guid& author,
+                         const PublisherLife& life,
+                         const std::string& frame,
+                         const ReaderProgress& progress) {
+    OrderedValue value{.id = {author, {}},
+                       .order = life.publisher.order_of(frame).value_or(WriteOrder{}),
+                       .host_clock = {remote_host_of(life.publisher)}};
+    if (life.publisher.inherited_frames.contains(frame)) return value;
+    value.is_live = life.publisher.is_live();
+    if (value.is_live) {
+        value.host_clock.valid_through = store::max_arrival;
+    } else if (life.ended != MonoTime::min()) {
+        value.host_clock.valid_through = progress.arrival_at(life.ended);
+    }
+    return value;
+}
+
 // The frames of a put, and those of store format 2, have no time. A live publisher's win.
 bool is_newer_frame(const OrderingRule& rule, const OrderedValue& one, const OrderedValue& other) {
     const OrderedValue& ended = one.is_live ? other : one;
@@ -411,8 +429,11 @@ WriterEvidence DomainFacts::evidence(const Guid& writer,
     // A writer that wrote before the daemon found it is no new process but one whose link is back,
     // so the reader finds it only by a periodic announcement.
     const bool has_skipped = status->received.value > static_cast<std::int64_t>(status->samples);
+    const bool is_found_together =
+        !reader.precedes_daemon &&
+        (source.appeared == reader.appeared || reader.entry == LateReader::Entry::before_writers);
     known.has_backlog =
-        source.appeared > reader.appeared &&
+        (source.appeared > reader.appeared || is_found_together) &&
         (!source.location.is_local || !reader.location.is_local) &&
         (has_skipped || after(source.first_written, Timing::endpoint_discovery) < source.appeared);
     known.is_responsive = known.is_responsive && !known.has_backlog;
@@ -619,16 +640,7 @@ std::map<std::string, Guid> DomainFacts::newer_frames(const ServedGroup& group,
     OrderingRule rule = reader.rule;
     rule.is_per_writer = false;
     const auto frame_of = [this](const Guid& author, const std::string& frame) {
-        const PublisherLife& life = from_.publishers.life_of(author);
-        OrderedValue value{.id = {author, {}},
-                           .order = life.publisher.order_of(frame).value_or(WriteOrder{})};
-        value.host_clock.host = remote_host_of(life.publisher);
-        if (life.publisher.inherited_frames.contains(frame)) return value;
-        value.is_live = life.publisher.is_live();
-        if (life.ended != MonoTime::min())
-            value.host_clock.valid_through = from_.progress.arrival_at(life.ended);
-        if (value.is_live) value.host_clock.valid_through = store::max_arrival;
-        return value;
+        return frame_value(author, from_.publishers.life_of(author), frame, from_.progress);
     };
     std::map<std::string, Guid> newer;
     for (const ServedGroup* rival : competing_groups(group, reader)) {

@@ -27,7 +27,8 @@ struct WriterEvidence {
     bool is_unheard{false};                   // see has_all_samples()
     MonoTime first_written{MonoTime::max()};  // see SourceWriter
     MonoTime last_stamped{MonoTime::min()};   // likewise
-    // The writer was found after the reader, with samples that it had written behind a failed link.
+    // The writer was found with or after the reader, with samples that it had written behind a
+    // failed link.
     bool has_backlog{false};
     // Writer and reader know each other's participant, and both have answered every probe.
     bool is_responsive{false};
