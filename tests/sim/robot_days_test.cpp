@@ -262,6 +262,8 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"a subscriber starts after an outage, and another daemon there returns", 136017023},
         {"a remote publisher's frame arrives after a newer one, whose publisher ends", 165409637},
         {"a link returns for a moment, in which only the subscriber gets a value", 165411991},
+        {"the publisher of the newest map returns after the store has replaced that map",
+         433090638},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

@@ -396,6 +396,16 @@ void Delivery::save_progress() {
     progress_.save(key_);
 }
 
+// An empty group is removed right after its writer's end, which the records must not leave in
+// doubt.
+void Delivery::on_withdrawn(MonoTime now) {
+    for (auto& [guid, reader] : readers_) {
+        reader.settling.step(scope(reader, now));
+        record_doubts(reader, now);
+    }
+    save_progress();
+}
+
 // The probes would not have shown yet that the link to a reader has just failed.
 void Delivery::on_stop(MonoTime now) {
     const Arrival reached = progress_.arrival_at(now - 2 * Timing::unreachable);

@@ -51,8 +51,8 @@ class Delivery {
     void on_lease_expired(const Guid& reader, MonoTime last_heard);
     // The lease of another daemon has expired.
     void on_daemon_lost(const GuidPrefix& daemon, MonoTime now);
-    void save_progress();
-    void on_stop(MonoTime now);  // of the daemon
+    void on_withdrawn(MonoTime now);  // the group
+    void on_stop(MonoTime now);       // of the daemon
 
     // --- writers, of any group of the topic
     void on_writer_found(const SourceWriter& writer, MonoTime now);
@@ -134,6 +134,7 @@ class Delivery {
     void await_predecessor(LateReader& reader, MonoTime now) const;
     // Keeps in the reader's record what the next run has to resolve. True: the record has changed.
     bool record_doubts(const LateReader& reader, MonoTime now);
+    void save_progress();
     void match_writer(LateReader& reader, const SourceWriter& writer, MonoTime now);
     void begin_waiting(LateReader& reader, MonoTime now);
 

@@ -141,7 +141,11 @@ void add_share(const ReaderScope& scope, const Guid& guid, const Pair& pair, Rou
     if (pair.answer() == Pair::Answer::given && !pair.has_ended() &&
         (source == guid || !pair.held().empty()))
         share.fence = pair.held().last;
-    if (pair.is_ahead(evidence) && (own == nullptr || !scope.group.is_outranked(*own)))
+    // A publisher that was taken for ended has lost its map in the store, and has returned with it.
+    const bool has_purged_map = input.rule.is_one_map && own != nullptr && !pair.held().empty() &&
+                                !scope.group.authors.contains(source);
+    if ((pair.is_ahead(evidence) || has_purged_map) &&
+        (own == nullptr || !scope.group.is_outranked(*own)))
         input.gaps.unstored.push_back({source, pair.held().last});
     if (!scope.decider().expect_history(scope, {pair, evidence, own}, share)) return;
     const bool may_have_holes = scope.group.meta.key.keyed && !input.rule.drops_older();

@@ -29,7 +29,7 @@ void Replay::withdraw(ServedGroup& group, Now now) {
     std::vector<ReplayWriters::Unfinished> unfinished;
     std::vector<DeliveryTable::Match> matches;
     for (Delivery* delivery : deliveries_.of_group(group)) {
-        delivery->save_progress();
+        delivery->on_withdrawn(now.mono);
         for (const auto& [guid, reader] : delivery->readers()) {
             matches.push_back({guid, delivery->key()});
             if (reader.state == LateReader::State::sending)

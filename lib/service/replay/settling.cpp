@@ -169,8 +169,10 @@ Covered::Unconfirmed Settling::unconfirmed(const ReaderScope& scope) const {
     if (const Arrival left = scope.reader.request.left_at; left != store::max_arrival)
         note(Guid{}, left);
     // An older outage of the reader is known by now.
-    for (const auto& [source, heard] : ended_)
-        note(source, scope.progress.arrival_at(scope.now - 2 * Timing::unreachable));
+    for (const auto& [source, heard] : ended_) {
+        if (scope.group.authors.contains(source))
+            note(source, scope.progress.arrival_at(scope.now - 2 * Timing::unreachable));
+    }
     for (const auto& [source, lack] : doubts_.lacks)
         note(source, lack.after);
     for (const Guid& source : doubts_.order.competing)
@@ -326,6 +328,9 @@ void Settling::on_end(const ReaderScope& scope, const EndedWriter& ended) {
     const bool crosses_link =
         pairs_.contains(ended.writer) && pairs_.at(ended.writer).traits.crosses_link;
     ended_.emplace(ended.source, crosses_link ? ended.last_heard : MonoTime::max());
+    if (crosses_link && scope.decider().has_windows())
+        probes_.emplace_back(action::Monitor{scope.reader.data.guid.prefix,
+                                             after(ended.last_heard, Timing::round_trip)});
     // A reader disposes only the instances that it has from the deleted writer itself.
     if (ended.disposes_after && scope.group.meta.key.keyed &&
         (scope.reader.has_replay || scope.reader.state != LateReader::State::done))
@@ -346,6 +351,10 @@ bool Settling::on_reader_answered(const ReaderScope& scope, std::optional<Outage
         if (since) open_outage_windows(scope, {scope.now, Reachability::Silence::short_outage});
         if (!since && is_long) since = outage->since;
         if (since) doubts_.add(source, {scope.progress.arrival_at(*since)}, resend_after_outage);
+        // The answered probe may have crossed the link before the writer's last sample.
+        if (!since && heard != MonoTime::max() && scope.decider().has_windows() &&
+            scope.facts.last_heard(scope.reader) < after(heard, Timing::round_trip))
+            ended_.emplace(source, heard);
     }
     if (!outage) {
         unheard_.on_no_outage();

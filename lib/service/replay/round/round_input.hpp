@@ -108,7 +108,7 @@ struct WriterShare {
 
 // The values that the reader may have and the store lacks. A stored value must not overwrite them.
 struct StoreGaps {
-    // The last samples of live writers that are still on their way, or are too large.
+    // The last samples of live writers that are still on their way, too large, or purged.
     std::vector<SampleId> unstored{};
     // Samples that no writer holds any more. Their instances are unknown; see MissedSamples.
     std::vector<OrderedValue> missed{};
