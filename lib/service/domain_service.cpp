@@ -54,6 +54,7 @@ DomainService::DomainService(DomainOptions options, EventLog& events, RateLimit&
       gate_(context_, std::move(options_.own_addresses)),
       numbers_(context_, options_.records),
       peers_(context_, participants_) {
+    context_.has_new_identity = options_.sides[Side::replay].is_new;
     for (const Side side : {Side::ingest, Side::replay}) {
         const Reserved& reserved = numbers_.of(side);
         auto properties = to_properties(announcement(options_, side, reserved));

@@ -48,6 +48,7 @@ struct Context {
     TopicAccess access{};
     HistoryOrder history_order{};  // written by WriterMoves, and by searches
     PeerSync* peer_sync{&PeerSync::none()};
+    bool has_new_identity{false};  // so readers take an earlier run for another daemon
 
     void report(Event event, std::string_view subject, Now now) {
         limits.note(event);

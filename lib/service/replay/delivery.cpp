@@ -223,7 +223,7 @@ void Delivery::recognize_by_other_groups(LateReader& reader) const {
 // the topic, or has a new identity.
 void Delivery::await_predecessor(LateReader& reader, MonoTime now) const {
     const bool is_successor = reader.entry == LateReader::Entry::stayed
-                                  ? !reader.knew_earlier_run
+                                  ? context_.has_new_identity
                                   : group_.origin != ServedGroup::Origin::store;
     if (group_.meta.key.ownership != OwnershipKind::exclusive || reader.is_daemon() ||
         !(is_successor || discovery::ignores_older_values(reader.data)))

@@ -230,7 +230,6 @@ LateReader DomainFacts::describe(const ServedGroup& group,
     if (late.created < started_) late.created_before = started_;
     if (const discovery::RemoteParticipant* owner = spdp.find(prefix)) {
         late.lease = to_duration(owner->data.lease);
-        late.knew_earlier_run = owner->knew_earlier_run;
         late.ignores_vendor_policies =
             reader.disable_positive_acks && discovery::is_fastdds_3(owner->data);
         // Whoever answers the daemon's first announcements may have been there for long.

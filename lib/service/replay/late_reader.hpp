@@ -66,7 +66,6 @@ struct LateReader {
     bool precedes_daemon{false};        // it may have been there before the daemon started
     // The daemon's start, if the reader was created earlier. Else min().
     MonoTime created_before{MonoTime::min()};
-    bool knew_earlier_run{false};     // under the daemon's present identity
     bool was_cut_off{false};          // so its writers may have to discover it again
     bool is_on_returned_host{false};  // all leases of its host had expired until just now
     bool follows_outage{false};  // a process of its host was unreachable just before its discovery
