@@ -264,6 +264,7 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"a link returns for a moment, in which only the subscriber gets a value", 165411991},
         {"the publisher of the newest map returns after the store has replaced that map",
          433090638},
+        {"a fetched map is older than one that the store has dropped as outlived", 47565300},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

@@ -185,7 +185,7 @@ void Delivery::recognize(LateReader& reader, MonoTime now) {
         reader.entry = known->is_there() ? LateReader::Entry::stayed : LateReader::Entry::returned;
         reader.has_replay = true;
         reader.was_cut_off = !known->is_there();
-        reader.request.was_never_served = known->awaits_first_round();
+        reader.request.was_never_served = was_never_served(reader);
         if (!known->is_there()) reader.request.left_at = known->in_doubt_after();
         // A reader that stayed matched sends no new ACKNACK to show that its type fits. A replay to
         // an unmatched Cyclone DDS reader would affect its siblings, so it must have made progress.
@@ -205,6 +205,16 @@ void Delivery::recognize(LateReader& reader, MonoTime now) {
     if (is_found_late && !reader.was_cut_off && !reader.location.is_on_this_machine())
         reader.settling.open_outage_windows(scope(reader, now), Outage{group_.opened});
     await_predecessor(reader, now);
+}
+
+// A reader that another group has served is not new, even if this group's first round was pending.
+bool Delivery::was_never_served(const LateReader& reader) const {
+    return std::ranges::all_of(
+        facts_.competing_groups(group_, reader), [&](const ServedGroup* group) {
+            const Covered* const known =
+                progress_.find({group->replay.guid.entity, key_.process}, reader.data.guid);
+            return known == nullptr || known->awaits_first_round();
+        });
 }
 
 // The group was opened while the reader was cut off.
@@ -520,8 +530,10 @@ void Delivery::on_writer_unconfined(const Guid& source, MonoTime now) {
 
 void Delivery::on_live(const Guid& reader, const LiveSample& live, std::size_t superseded) {
     LateReader& late = readers_.at(reader);
-    // A waiting reader's search finds the sample in the store.
-    if (late.state != State::waiting) late.round.on_live_sample(live);
+    // A waiting reader's search finds the sample in the store. But that search also takes over the
+    // values of an unfinished round, which the sample must replace.
+    if (late.state != State::waiting || !late.round.newest().empty())
+        late.round.on_live_sample(live);
     late.note_superseded(superseded);
 }
 

@@ -128,6 +128,7 @@ class Delivery {
     }
     // Applies the records of a reader that was served before, and opens its windows.
     void recognize(LateReader& reader, MonoTime now);
+    [[nodiscard]] bool was_never_served(const LateReader& reader) const;
     void recognize_by_other_groups(LateReader& reader) const;
     void await_link(LateReader& reader, MonoTime now) const;
     // For a reader that a dead daemon may have served before this one started; see FormerOwners.

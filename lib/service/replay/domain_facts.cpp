@@ -225,7 +225,9 @@ LateReader DomainFacts::describe(const ServedGroup& group,
                             discovery::may_match(group.replay, reader);
     late.knows_us = from_.replay.is_known_by(reader.guid, group.replay.guid.entity);
     late.has_other_type = have_other_type_hash(group.replay.qos, reader.qos);
-    late.created = now.mono - age_of(reader, now.wall);
+    const Duration age = age_of(reader, now.wall);
+    late.created = now.mono - age;
+    late.has_known_age = reader.created.valid() && to_wall_time(reader.created) + age == now.wall;
     late.present_since = now.mono - Timing::probe_answer;
     if (late.created < started_) late.created_before = started_;
     if (const discovery::RemoteParticipant* owner = spdp.find(prefix)) {

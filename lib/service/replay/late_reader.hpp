@@ -60,8 +60,9 @@ struct LateReader {
     std::optional<RequestProgress> asked;     // the last request for the whole history
     Entry entry{Entry::late};
     MonoTime appeared{};
-    MonoTime created{};        // by the timestamp of its announcement
-    MonoTime present_since{};  // from when it may have received the samples of live writers
+    MonoTime created{};         // by the timestamp of its announcement
+    bool has_known_age{false};  // otherwise `created` is a guess
+    MonoTime present_since{};   // from when it may have received the samples of live writers
     Duration lease{infinite_duration};  // of its participant
     bool precedes_daemon{false};        // it may have been there before the daemon started
     // The daemon's start, if the reader was created earlier. Else min().
@@ -127,7 +128,8 @@ struct LateReader {
     // all.
     [[nodiscard]] MonoTime overwritable_since() const {
         if (rule.kind == OrderingRule::Kind::log) return MonoTime::max();
-        return was_served_before() ? MonoTime::min() : created;
+        const bool is_new = !was_served_before() || (request.was_never_served && has_known_age);
+        return is_new ? created : MonoTime::min();
     }
     [[nodiscard]] bool is_open() const {
         return !decision.promised.empty() || !decision.deferred.empty() || !orphaned.empty();

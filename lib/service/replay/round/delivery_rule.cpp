@@ -1,5 +1,7 @@
 #include "service/replay/round/delivery_rule.hpp"
 
+#include "model/publisher.hpp"
+
 #include <algorithm>
 #include <array>
 
@@ -21,7 +23,11 @@ bool may_overwrite_unstored(const store::ListedSample& sample, const Round& roun
                                   !round.writer(sample.id.writer).was_beside_reader &&
                                   (round.input().gaps.unheard_after == 0 ||
                                    !round.newest().has(sample.instance, was_beside_reader));
-    return may_overwrite_missed(sample, round) ||
+    const bool is_older_copy =
+        round.writer(sample.id.writer).is_copy && !reader.misses(sample) &&
+        sample.source_timestamp.valid() &&
+        to_wall_time(sample.source_timestamp) + clock_tolerance < round.input().gaps.last_map;
+    return is_older_copy || may_overwrite_missed(sample, round) ||
            (!is_first_history && may_overwrite_unheard(sample, round));
 }
 

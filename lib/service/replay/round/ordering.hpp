@@ -72,6 +72,7 @@ class NewestValues {
     // For a topic without a key; see OrderedValue::is_unstored.
     void note_unstored(const SampleId& id);
     void forget(const Guid& writer);
+    [[nodiscard]] bool empty() const { return values_.empty(); }
     // Whether the reader may have a newer value when it gets the sample with that arrival.
     [[nodiscard]] bool outdates(const OrderingRule& rule,
                                 std::uint64_t instance,

@@ -120,6 +120,8 @@ struct StoreGaps {
     bool evicts{false};                 // a contract of the topic is KEEP_LAST
     // The writers of other groups that may have sent the reader values which the store has evicted.
     std::vector<Guid> evictable{};
+    // On a kept map: the latest timestamp from a live writer in this run, whose map may be purged.
+    WallTime last_map{WallTime::min()};
 
     [[nodiscard]] bool has_lost_values() const { return !missed.empty() || !evictable.empty(); }
 };
