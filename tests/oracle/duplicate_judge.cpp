@@ -29,7 +29,6 @@ class DuplicateJudge {
             if (life.to < std::min(met, copy.at)) return Cause::ended_in_discovery;
         }
         if (may_be_repeat(copy)) return Cause::newest_again;
-        if (may_follow_kept_back(copy)) return Cause::ended_in_discovery;
         // Lost packets look like a short outage, which a writer that ends soon cannot repair. With
         // lost announcements of the reader, the outage seems to have begun seconds earlier.
         const Time end = model_.record_of_writer(operation).life.to;
@@ -107,22 +106,6 @@ class DuplicateJudge {
                                model_.is_autodisposed(other) != Answer::no;
         }
         return has_other_sender;
-    }
-
-    // A missed sample has kept back the history of a writer, whose program has restarted since. The
-    // reused sequence numbers no longer tell which of those samples the reader has.
-    [[nodiscard]] bool may_follow_kept_back(const Sample& copy) const {
-        const Writer& writer = model_.writer_of(copy.operation);
-        bool has_missed = false;
-        bool has_restarted = false;
-        for (std::size_t later = copy.operation + 1; later < model_.scenario.operations.size();
-             ++later) {
-            if (model_.written(later) > copy.at) break;
-            const Writer& other = model_.writer_of(later);
-            has_missed = has_missed || (model_.received(later) == never && matches(other, reader_));
-            has_restarted = has_restarted || (&other != &writer && other.program == writer.program);
-        }
-        return has_missed && has_restarted;
     }
 
     // Whether values with a LIFESPAN have pushed the value out of the depth by then.

@@ -58,6 +58,9 @@ class ReaderJudge {
         std::optional<Sample> overwrite;  // the first older one that it accepted after `direct`
         std::set<std::size_t> owners;     // the writers that have the instance registered here
         std::set<std::size_t> outranked;  // the operations that lost to an owner
+        // A writer has become the owner by a sample that lost by its timestamp, and so is not
+        // `last`.
+        bool has_older_owner{false};
     };
 
     void add(Flaw flaw, Cause cause, std::size_t operation) {
@@ -106,7 +109,10 @@ class ReaderJudge {
         if (!model_.is_value(operation) && !model_.disposes(operation)) return;
         const bool is_older = state.newest && rank(sample) < rank(*state.newest);
         if (!is_older) state.newest = sample;
-        if (!passes || (state.last && loses_by_timestamp(sample, *state.last))) return;
+        if (!passes) return;
+        const bool loses = state.last && loses_by_timestamp(sample, *state.last);
+        state.has_older_owner = loses && (state.has_older_owner || sample.sender == Sender::writer);
+        if (loses) return;
         // A duplicate of the reader's current value changes nothing. Nor does a value that comes
         // again in one sample with its autodispose.
         const bool is_current = state.last && rank(*state.last) == rank(sample);
@@ -256,7 +262,8 @@ class ReaderJudge {
                 continue;
             passes = false;
             // An owner that stays would also outrank the daemon's copy of a writer's own sample.
-            if (!is_direct || record.life.to == never) state.outranked.insert(sample.operation);
+            if (!is_direct || record.life.to == never || state.has_older_owner)
+                state.outranked.insert(sample.operation);
         }
         if (!is_direct) return passes;
         // A writer that has started with a database sends the samples of its earlier runs.

@@ -15,6 +15,24 @@ struct TimedInput {
     const WriterGone* gone{nullptr};
 };
 
+// A sample from an unverified clock has the time of its reception. It still precedes the samples
+// that were both received and written after it.
+void keep_undisputed_order(std::vector<TimedInput>& inputs) {
+    WallTime earliest = WallTime::max();  // of the later samples
+    std::map<Guid, WallTime> next_of;     // by transport writer
+    for (auto input = inputs.rbegin(); input != inputs.rend(); ++input) {
+        if (input->gone != nullptr) continue;
+        const AppendBatch::Entry& entry = input->entries.back();
+        const bool is_sample = entry.kind != AppendBatch::Kind::mark;
+        const Timestamp written = entry.meta.source_timestamp;
+        if (is_sample && written.valid() && to_wall_time(written) <= earliest)
+            input->published = std::min(input->published, earliest);
+        WallTime& next = next_of.try_emplace(entry.transport_writer, WallTime::max()).first->second;
+        next = input->published = std::min(input->published, next);
+        if (is_sample) earliest = std::min(earliest, input->published);
+    }
+}
+
 // `latest` gets the time of each transport writer's last sample.
 std::vector<TimedInput> by_publication(const std::vector<DeferredInput::Item>& items,
                                        std::map<Guid, WallTime>& latest) {
@@ -34,6 +52,7 @@ std::vector<TimedInput> by_publication(const std::vector<DeferredInput::Item>& i
             inputs.push_back({time, entries});
         }
     }
+    keep_undisputed_order(inputs);
     std::ranges::stable_sort(inputs, {}, &TimedInput::published);
     return inputs;
 }

@@ -67,6 +67,7 @@ void add_skipped(const store::ListedSample& sample,
         Lack& lack = decision.kept_back.try_emplace(sample.id.writer, first).first->second;
         lack.through =
             std::max(lack.through, SequenceNumber{sample.id.number.value + sample.run - 1});
+        lack.only.add(ArrivalRange{lack.after + 1, sample.last_arrival()});
     }
     if (verdict == Verdict::superseded) decision.superseded.add(arrivals_of(sample));
     if (verdict == Verdict::deferred) {

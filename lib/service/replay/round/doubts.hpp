@@ -4,6 +4,7 @@
 #pragma once
 
 #include "base/invariant.hpp"
+#include "service/core/arrival_set.hpp"
 #include "service/replay/round/ordering.hpp"
 #include "store/api/commands.hpp"
 
@@ -20,6 +21,14 @@ struct Lack {
     SequenceNumber through{max_sequence_number};
     SequenceRange held{};        // the writer still had these when it had discovered the reader
     bool may_have_holes{false};  // `held`, if the topic has a key; see HeldSamples
+    // Not empty: only these arrivals. Unlike `through`, they outlast a restart of the numbers.
+    ArrivalSet only{};
+
+    [[nodiscard]] ArrivalSet arrivals() const {
+        ArrivalSet all = only;
+        if (all.empty()) all.add(ArrivalRange{after + 1, store::max_arrival - 1});
+        return all;
+    }
 };
 
 // The samples of one source that the reader has acknowledged to the writer, as that reports.
@@ -97,11 +106,17 @@ struct Doubts {
         invariant(lack.after != store::max_arrival && !why.empty(),
                   "a doubt has samples and a reason");
         Lack& known = lacks.try_emplace(source, lack).first->second;
+        ArrivalSet only;
+        if (!known.only.empty() || !lack.only.empty()) {
+            only = known.arrivals();
+            only.add(lack.arrivals());
+        }
         known = {std::min(known.after, lack.after),
                  std::max(known.through, lack.through),
                  {std::max(known.held.first, lack.held.first),
                   known.held.empty() ? known.held.last : lack.held.last},
-                 known.may_have_holes || lack.may_have_holes};
+                 known.may_have_holes || lack.may_have_holes,
+                 std::move(only)};
         reason = why;
     }
 };

@@ -226,6 +226,7 @@ bool Round::is_doubted(const store::ListedSample& sample) const {
     const Lack& lack = found->second;
     const auto receipt = reader.receipts.find(sample.id.writer);
     if (sample.arrival <= lack.after ||
+        (!lack.only.empty() && !lack.only.contains(sample.arrival)) ||
         (receipt != reader.receipts.end() && receipt->second.covers(sample)))
         return false;
     if (precedes_restart(sample)) return true;
