@@ -756,6 +756,16 @@ class ReaderJudge {
                                                                     : Cause::none;
     }
 
+    // Whether the reader has started in a downtime, and the daemon cannot tell when the writer has
+    // ended: it seemed live at the beginning of that downtime, and was gone at its end.
+    [[nodiscard]] bool may_have_met_in_downtime(const WriterRecord& writer) const {
+        return std::ranges::any_of(model_.outcome.daemon_down, [&](const Period& down) {
+            return down.overlaps({record_.started, record_.started}) &&
+                   writer.life.from < down.from && writer.life.to < down.to &&
+                   down.from < writer.life.to + (writer.has_crashed ? owner_lease : Time{});
+        });
+    }
+
     // A daemon awaits a stored writer for 30 s. Whether it has gone down again in that time, after
     // the reader's start, and so has never learned of the writer's end.
     [[nodiscard]] bool is_awaited_at_restart(Time end) const {
@@ -781,6 +791,8 @@ class ReaderJudge {
                 other > operation && reader_.is_remote && writer.is_remote &&
                 model_.instance_of(other) == model_.instance_of(operation);
             const Time end = model_.record_of_writer(other).life.to;
+            if (has(operation) && may_have_met_in_downtime(model_.record_of_writer(other)))
+                return true;
             if (end != never &&
                 (record_.started < end + owner_lease || is_awaited_at_restart(end)) &&
                 !model_.is_connected(writer, {end, end + owner_lease}) &&

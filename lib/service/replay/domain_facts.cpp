@@ -374,8 +374,8 @@ bool DomainFacts::has_old_samples(const Window& window,
                                   const LateReader& reader) const {
     using Entry = LateReader::Entry;
     const bool has_crashed = writer.has_written && !from_.publishers.of(writer.source).is_live();
-    const bool is_first =
-        reader.entry == Entry::before_writers && writer.appeared <= reader.appeared;
+    const bool is_first = reader.entry == Entry::before_writers &&
+                          writer.appeared <= reader.appeared && !reader.precedes_daemon;
     if (has_crashed || is_first) return false;
     // A new writer with stored samples is back with its history.
     if (!window.is_writer_new ||
