@@ -107,6 +107,15 @@ bool Model::is_gone(std::size_t writer, Time time) const {
     const bool is_noticed =
         !record.has_crashed && is_in_view(scenario.writers[writer], {end, end + time_in_flight});
     if (is_noticed) return end + time_in_flight < time;
+    // A daemon that starts behind a failed link awaits a stored writer for 30 s.
+    const auto awaits = [&](const Period& down) {
+        return is_behind_link(scenario.writers[writer]) && down.to <= end &&
+               time < down.to + daemon_lease + 1s &&
+               std::ranges::any_of(outcome.link_down, [&](const Period& outage) {
+                   return outage.from < down.to + 1s && end < outage.to;
+               });
+    };
+    if (std::ranges::any_of(outcome.daemon_down, awaits)) return false;
     // A daemon that starts grants a new lease.
     return end + longest_lease < time &&
            !any_overlaps(outcome.daemon_down, {end, time + time_in_flight});

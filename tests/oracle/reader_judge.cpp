@@ -226,9 +226,21 @@ class ReaderJudge {
         return seems_alive ? time_to_answer : Time{};
     }
 
+    // Without a rule, the daemon serves the topic from the start of its first kept writer.
+    [[nodiscard]] Time served_from() const {
+        const auto is_kept = [](const Writer& one) {
+            return one.durability >= Durability::transient;
+        };
+        const std::vector<Writer>& writers = model_.scenario.writers;
+        const auto first = std::ranges::find_if(writers, is_kept);
+        if (topic_.has_rule || first == writers.end()) return {};
+        return model_.outcome.writers[static_cast<std::size_t>(first - writers.begin())].life.from;
+    }
+
     // Whether the daemon cannot have served the reader beside the operation's writer.
     [[nodiscard]] bool is_new_to_daemon(std::size_t operation) const {
-        const Time met = std::max(record_.started, model_.record_of_writer(operation).life.from);
+        const Time met = std::max(
+            {record_.started, model_.record_of_writer(operation).life.from, served_from()});
         const Time first_round = record_.started + wait_for_crashed(record_.started);
         return !model_.is_in_view(reader_, {met, std::max(met + 1s, first_round)}) ||
                !model_.is_in_view(model_.writer_of(operation), {met, met + 1s}) ||

@@ -223,7 +223,13 @@ void Delivery::recognize_by_other_groups(LateReader& reader) const {
     for (const ServedGroup* group : facts_.competing_groups(group_, reader)) {
         const Covered* const known =
             progress_.find({group->replay.guid.entity, key_.process}, reader.data.guid);
-        if (known == nullptr || known->is_there()) continue;
+        if (known == nullptr) continue;
+        // The last run had no time to notice an outage that has outlasted the restart.
+        if (known->is_there() && reader.is_just_found &&
+            decider_for(group_, reader).has_windows() &&
+            reader.appeared > after(group->opened, Timing::periodic_repair))
+            reader.was_cut_off = true;
+        if (known->is_there()) continue;
         reader.was_cut_off = true;
         reader.request.left_at = std::min(reader.request.left_at, known->in_doubt_after());
     }

@@ -345,9 +345,12 @@ Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader)
 
     // How long does that take?
     window.is_between_hosts = !writer.location.is_local || !reader.location.is_local;
-    // The link may have returned only just before the daemon's start.
-    const bool may_follow_outage = reader.created_before != MonoTime::min() &&
-                                   reader.entry != LateReader::Entry::stayed &&
+    // The link may have returned only just before the daemon's start, or before a late discovery.
+    const bool is_older = reader.created_before != MonoTime::min() ||
+                          (reader.has_known_age && !reader.location.is_local &&
+                           reader.entry == LateReader::Entry::late &&
+                           after(reader.created, Timing::host_answer) < reader.appeared);
+    const bool may_follow_outage = is_older && reader.entry != LateReader::Entry::stayed &&
                                    !discovery::have_same_host(writer.location, reader.location);
     window.is_checked_twice = may_follow_outage || discovery::may_await_periodic_heartbeat(
                                                        reader.data.vendor, writer.data.vendor);

@@ -110,9 +110,11 @@ void Replay::match(const discovery::EndpointData& reader, const ServedGroup* ope
         }
     }
     if (!deliveries_.admits(reader, added.size(), now)) return;
+    const bool is_just_found = deliveries_.of_reader(reader.guid).empty();
     for (ServedGroup* group : added) {
         const DeliveryKey key{group->replay.guid.entity, process_of(reader.guid.prefix)};
         LateReader late = facts_.describe(*group, reader, now);
+        late.is_just_found = is_just_found;
         if (group == opened && group->origin == ServedGroup::Origin::writer)
             late.entry = LateReader::Entry::before_writers;
         // What the other groups have sent can follow the new group's values.

@@ -35,14 +35,16 @@ std::size_t HeldSamples::depth() const {
     return std::max(depth_.at_least, count(first->second, heartbeat_));
 }
 
-// A sample that is not stored may have been of the same instance.
+// A sample that is not stored may have been of the same instance. It may also have unregistered
+// that instance, so an inferred depth proves nothing then.
 bool HeldSamples::holds(SequenceRange announced,
                         std::uint64_t instance,
                         SequenceNumber number) const {
     if (!announced.contains(number)) return false;
     if (instance == 0) return true;
     const SequenceRange later{number, announced.last};
-    return count(instance, later) + unstored(later) <= depth();
+    const std::size_t unknown = unstored(later);
+    return count(instance, later) + unknown <= (unknown == 0 ? depth() : depth_.at_least);
 }
 
 }  // namespace durability::service
