@@ -155,8 +155,8 @@ Answer Model::is_of_owner(std::size_t operation) const {
     return answer;
 }
 
-// A program that restarts with its database has a backlog, and so may a writer that starts beside
-// it.
+// A restarted Fast DDS program returns under its persistence GUID, so the daemon awaits its
+// backlog.
 bool Model::awaits_restarted_program(std::size_t operation) const {
     const Time arrived = received(operation);
     for (std::size_t writer = 0; writer < scenario.writers.size() && arrived != never; ++writer) {
@@ -165,6 +165,7 @@ bool Model::awaits_restarted_program(std::size_t operation) const {
             return start <= arrived && arrived <= down.from && down.from < start + 2s;
         };
         if (scenario.writers[writer].program != writer &&
+            scenario.writers[writer].vendor == Vendor::fast_dds &&
             std::ranges::any_of(outcome.daemon_down, interrupts))
             return true;
     }

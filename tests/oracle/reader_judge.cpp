@@ -783,7 +783,7 @@ class ReaderJudge {
     [[nodiscard]] bool is_awaited_at_restart(Time end) const {
         const auto hides = [&](const Period& first, const Period& second) {
             return first.overlaps({end, end}) && record_.started < second.from &&
-                   second.from < first.to + 30s;
+                   second.from < first.to + daemon_lease;
         };
         const std::vector<Period>& downtimes = model_.outcome.daemon_down;
         return std::ranges::adjacent_find(downtimes, hides) != downtimes.end();

@@ -86,9 +86,10 @@ void LossTable::restore_missed(ServedGroup& group,
         const bool is_replaced = loss.cause != Loss::Cause::before_match &&
                                  (writer == stored.writers.end() || loss.last < writer->last_safe);
         // The merged losses of several writers name none, but have the time of the latest.
-        const bool is_missed = loss.writer == Guid{} ? loss.cause == Loss::Cause::before_match ||
-                                                           loss.cause == Loss::Cause::writer_ended
-                                                     : loss.is_gap() && !is_replaced;
+        const bool is_merged_miss =
+            loss.writer == Guid{} &&
+            (loss.cause == Loss::Cause::before_match || loss.cause == Loss::Cause::writer_ended);
+        const bool is_missed = is_merged_miss || (loss.is_gap() && !is_replaced);
         const Duration age = now.wall - loss.written_before;
         // The clock of an earlier boot does not tell which values are older than the loss.
         const bool is_of_earlier_boot =

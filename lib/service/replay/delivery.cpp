@@ -224,14 +224,14 @@ void Delivery::recognize_by_other_groups(LateReader& reader) const {
         const Covered* const known =
             progress_.find({group->replay.guid.entity, key_.process}, reader.data.guid);
         if (known == nullptr) continue;
-        // The last run had no time to notice an outage that has outlasted the restart.
-        if (known->is_there() && reader.is_just_found &&
-            decider_for(group_, reader).has_windows() &&
-            reader.appeared > after(group->opened, Timing::periodic_repair))
+        if (!known->is_there()) {
             reader.was_cut_off = true;
-        if (known->is_there()) continue;
-        reader.was_cut_off = true;
-        reader.request.left_at = std::min(reader.request.left_at, known->in_doubt_after());
+            reader.request.left_at = std::min(reader.request.left_at, known->in_doubt_after());
+        } else if (reader.is_just_found && decider_for(group_, reader).has_windows() &&
+                   reader.appeared > after(group->opened, Timing::periodic_repair)) {
+            // The last run had no time to notice an outage that has outlasted the restart.
+            reader.was_cut_off = true;
+        }
     }
 }
 

@@ -11,8 +11,9 @@
 namespace durability::service {
 namespace {
 
-// The writers that have ended, or are silent, and may have unrecorded samples, with the time of the
-// last one. The backlogs of writers that were discovered together with such a writer are no newer.
+// The writers that have ended, or are silent, and may have unrecorded samples, each with the latest
+// time of such a sample. That time also covers the backlogs of writers that were discovered with
+// it.
 std::map<Guid, MonoTime> unheard_ends(const ReaderScope& scope) {
     if (!scope.decider().has_windows()) return {};
     std::map<Guid, MonoTime> ends = scope.reader.settling.unheard().ended();

@@ -67,7 +67,7 @@ struct LateReader {
     bool precedes_daemon{false};        // it may have been there before the daemon started
     // The daemon's start, if the reader was created earlier. Else min().
     MonoTime created_before{MonoTime::min()};
-    bool is_just_found{false};        // no group had matched it before
+    bool is_just_found{false};        // no group had matched the reader before
     bool was_cut_off{false};          // so its writers may have to discover it again
     bool is_on_returned_host{false};  // all leases of its host had expired until just now
     bool follows_outage{false};  // a process of its host was unreachable just before its discovery
