@@ -265,6 +265,10 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"the publisher of the newest map returns after the store has replaced that map",
          433090638},
         {"a fetched map is older than one that the store has dropped as outlived", 47565300},
+        {"a short return of the link brings a newer command before a silent publisher's lease ends",
+         28485519},
+        {"a subscriber meets a publisher that crashes, in an outage that is shorter than a lease",
+         53371996},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

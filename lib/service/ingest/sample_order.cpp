@@ -12,6 +12,12 @@ bool share_host(const Location& one, const Location& other) {
     return one.is_local == other.is_local && discovery::have_same_host(one, other);
 }
 
+// Whether an earlier run of a writer with a persistence GUID has written the sample.
+bool is_from_database(const SourceWriter& writer, Timestamp written) {
+    return writer.source != writer.data.guid && writer.first_samples.is_catching_up() &&
+           writer.data.created.valid() && written < writer.data.created;
+}
+
 // Adds the group's sources whose timestamps are from the writer's own verified clock.
 void add_same_clock(const SourceTable& sources,
                     const ServedGroup& group,
@@ -67,8 +73,10 @@ Duration SampleOrder::clock_error(const ServedGroup& group,
     if (is_in_time && !(is_starting && group.meta.key.ownership == OwnershipKind::exclusive))
         return infinite_duration;
     // An application may set timestamps of its own, so a local writer must also have been seen to
-    // use the clock, unless the daemon is only just catching up with the topic.
-    const bool is_catching_up = source.location.is_local && is_starting;
+    // use the clock, unless the daemon is only just catching up with the topic, or the writer with
+    // its database.
+    const bool is_catching_up =
+        source.location.is_local && (is_starting || is_from_database(source, written));
     const bool is_by_source =
         group.meta.qos.destination_order == DestinationOrderKind::by_source_timestamp;
     const bool has_verified_host =

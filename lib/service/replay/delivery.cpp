@@ -163,9 +163,7 @@ void Delivery::add_reader(LateReader added, Now now) {
 // it. A poll of that host ends the wait, unless the reader has had an outage, or was found late and
 // may have values of writers without a history, which no repeat could restore.
 void Delivery::await_link(LateReader& reader, MonoTime now) const {
-    const bool is_found_late = reader.data.created.valid() && !reader.precedes_daemon &&
-                               after(reader.created, Timing::unreachable) < now &&
-                               now > group_.opened;
+    const bool is_found_late = reader.is_found_late() && now > group_.opened;
     const bool is_latched = group_.meta.key.durability <= DurabilityKind::transient_local;
     const bool is_cover = group_.policy.is_cover();
     if (reader.was_cut_off || ((is_found_late || is_cover || reader.is_on_returned_host) &&

@@ -123,6 +123,15 @@ bool was_live_with(const PublisherLife& life, const LateReader& reader) {
             life.ended > since);
 }
 
+// A crash on another host is known only to within the publisher's lease. Meanwhile an outage may
+// have hidden a new reader there.
+bool may_have_met_before_crash(const PublisherLife& life, const LateReader& reader) {
+    return reader.is_found_late() && life.publisher.origin == Publisher::Origin::discovered &&
+           life.publisher.end == Publisher::End::crash &&
+           discovery::have_same_host(life.publisher.location, reader.location) &&
+           after(life.ended, Timing::rediscovery) > reader.created;
+}
+
 // The store keeps an outlived publisher's map if the survivor does not reach all of its readers.
 // A reader that has met the survivor must not fall back on that map.
 bool is_outlived(const PublisherLife& life,
@@ -314,8 +323,13 @@ std::optional<Pair::Traits> DomainFacts::traits(const SourceWriter& writer,
         applies_autodispose(*context_.groups.of_writer(writer.data.guid), writer.data);
     const bool crosses_link = !reader.location.is_on_this_machine() &&
                               !discovery::have_same_host(writer.location, reader.location);
-    return Pair::Traits{
-        writer.source, vendor, serves_history, is_reliable, autodisposes, crosses_link};
+    return Pair::Traits{writer.source,
+                        vendor,
+                        serves_history,
+                        is_reliable,
+                        autodisposes,
+                        crosses_link,
+                        reader.location.is_on_this_machine()};
 }
 
 Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader) const {
@@ -521,7 +535,7 @@ bool DomainFacts::may_have_met_unseen(const Guid& source, const LateReader& read
     if (has_ended_earlier && !reader.settling.may_be_unsettled(source)) return false;
     if (life.was_live_before_start && life.ended == MonoTime::min() &&
         ((reader.precedes_daemon && !life.publisher.is_of_earlier_boot) ||
-         reader.was_served_before()))
+         reader.was_served_before() || reader.settling.has_record()))
         return true;
     // When all leases of the reader's host expired, only the link may have been down.
     MonoTime returned = from_.reachability.returned(reader.location.host);
@@ -579,8 +593,9 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
     if (!result.is_live && decider_for(group, reader).has_windows()) {
         if (may_have_met_unseen(source, reader)) result.ended_unseen = unheard_until(life, group);
         result.was_beside_reader = result.ended_unseen && was_cut_off_with(life, reader);
-        const bool has_matched_unseen =
-            result.ended_unseen || (reader.precedes_daemon && result.is_heard);
+        const bool has_matched_unseen = result.ended_unseen ||
+                                        (reader.precedes_daemon && result.is_heard) ||
+                                        may_have_met_before_crash(life, reader);
         if (has_matched_unseen && !reader.was_served_before() && may_keep_history(group, source)) {
             result.is_heard = true;
             result.heard_after = 0;

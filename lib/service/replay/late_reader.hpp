@@ -119,6 +119,11 @@ struct LateReader {
     [[nodiscard]] bool was_served_before() const {
         return entry == Entry::stayed || entry == Entry::returned;
     }
+    // Whether a link has hidden the reader since its creation, or its host's clock is behind.
+    [[nodiscard]] bool is_found_late() const {
+        return data.created.valid() && !precedes_daemon && !location.is_on_this_machine() &&
+               after(created, Timing::unreachable) < appeared;
+    }
     // All readers of a Cyclone DDS process share one expected sequence number.
     [[nodiscard]] bool shares_position() const;
     // Whether the reader requests the samples from before its match.

@@ -45,7 +45,7 @@ void Pair::ask(const WriterEvidence& known, MonoTime now) {
 
 void Pair::on_answer(SequenceRange held, MonoTime now) {
     const Answer before = std::exchange(answer_, Answer::given);
-    has_ended_ = has_returned_ = false;
+    has_ended_ = has_returned_ = has_competed_in_silence_ = false;
     if (before == Answer::given) return;
     // Fast DDS lowers its last number when it drops an unregistered instance.
     const SequenceNumber last = std::max(held.last, received_);
@@ -85,7 +85,8 @@ void Pair::on_end(const EndedWriter& ended, Doubts& doubts) {
     const bool needs_window = ended.group != nullptr && !ended.group->policy.is_cover();
     if (answer_ == Answer::pending || (needs_window && !has_window_)) answer_ = Answer::none;
     const bool has_written = ended.group != nullptr && ended.group->authors.contains(ended.source);
-    if (is_active() && !ended.is_empty) add_competitor(has_written, doubts.order);
+    const bool has_competed = has_competed_in_silence_ && ended.last_heard <= asked_;
+    if (is_active() && !ended.is_empty && !has_competed) add_competitor(has_written, doubts.order);
     due_ = MonoTime::max();
     const Phase phase = std::exchange(phase_, Phase::settled);
     if (phase == Phase::settled) return;
@@ -104,11 +105,20 @@ void Pair::on_end(const EndedWriter& ended, Doubts& doubts) {
                window_.is_outage ? resend_after_outage : resend_after_short_life);
 }
 
+// A repeat at the end of the writer's lease would come many seconds after the value that it
+// repairs.
+void Pair::on_silence(const WriterEvidence& known, Reordering& order) {
+    answer_ = Answer::none;
+    has_competed_in_silence_ = traits.is_reader_local && is_active() && window_.competes &&
+                               !has_returned_unanswered(known.heard);
+    if (has_competed_in_silence_) add_competitor(known.received.value > 0, order);
+}
+
 bool Pair::step(const WriterEvidence& known, const Timing& timing, MonoTime now, Doubts& doubts) {
     // Dust DDS and RustDDS send no HEARTBEAT once everything is acknowledged.
     if (answer_ == Answer::pending && now >= after(asked_, timing.writer_answer)) {
         if (known.held && known.heard > asked_) on_answer(*known.held, now);
-        if (answer_ == Answer::pending) answer_ = Answer::none;
+        if (answer_ == Answer::pending) on_silence(known, doubts.order);
     }
     if (!is_active()) return false;
     // A writer without a history still sends what it holds for lack of an acknowledgement.

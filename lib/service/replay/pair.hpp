@@ -91,8 +91,9 @@ class Pair {
         VendorId vendor{};
         bool serves_history{true};  // it sends this reader what it holds
         bool answers_probes{true};
-        bool autodisposes{false};  // the reader disposes its instances at any end of the writer
-        bool crosses_link{false};  // the reader is on neither this machine nor the writer's
+        bool autodisposes{false};     // the reader disposes its instances at any end of the writer
+        bool crosses_link{false};     // the reader is on neither this machine nor the writer's
+        bool is_reader_local{false};  // so a writer that the daemon cannot hear does not reach it
     };
 
     Traits traits;  // discovery may change them
@@ -116,6 +117,8 @@ class Pair {
     [[nodiscard]] SequenceRange held() const { return held_; }  // by the last answer
     [[nodiscard]] MonoTime asked() const { return asked_; }
     [[nodiscard]] bool has_ended() const { return has_ended_; }
+    // False: the writer has ended, or is as silent for the reader as it is for the daemon.
+    [[nodiscard]] bool may_reach_reader() const { return !has_ended_ && !has_competed_in_silence_; }
     // Whether the silent writer's process was heard again, and the writer has not answered since.
     // The reader may have got later samples in that moment.
     [[nodiscard]] bool has_returned_unanswered(MonoTime last_heard) const {
@@ -135,6 +138,7 @@ class Pair {
     }
 
   private:
+    void on_silence(const WriterEvidence& known, Reordering& order);
     void conclude(const WriterEvidence& known, MonoTime now, Doubts& doubts);
     void add_dropped(SequenceRange held, Doubts& doubts);
     void add_competitor(bool has_written, Reordering& order) const;
@@ -152,6 +156,7 @@ class Pair {
     bool has_ended_{false};
     bool has_returned_{false};  // before `asked_`; see has_returned_unanswered()
     bool is_assumed_{false};
+    bool has_competed_in_silence_{false};  // see on_silence()
 };
 
 }  // namespace durability::service

@@ -594,17 +594,15 @@ void Settling::begin_search(const ReaderScope& scope, std::uint64_t samples_take
     if (order.is_ruled_out(samples_taken) && scope.decider().gaps(scope).missed.empty()) order = {};
 }
 
-// All that a writer has sent before its end precedes this round. So the round's own newest value
-// needs no repeat.
+// All that a writer has sent before its end or silence precedes this round. So the round's own
+// newest value needs no repeat.
 void Settling::take_ended_competitors(const ReaderScope& scope) {
     for (const auto& [writer, pair] : pairs_) {
         const Guid& source = pair.traits.source;
         const auto is_live = [&](const auto& other) {
-            return other.second.traits.source == source && !other.second.has_ended();
+            return other.second.traits.source == source && other.second.may_reach_reader();
         };
-        if (!pair.has_ended() || std::ranges::any_of(pairs_, is_live) ||
-            !can_compete(scope, source))
-            continue;
+        if (std::ranges::any_of(pairs_, is_live) || !can_compete(scope, source)) continue;
         round_doubts_.order.competing.insert(doubts_.order.competing.extract(source));
         round_doubts_.order.early_writers.insert(doubts_.order.early_writers.extract(source));
     }

@@ -93,6 +93,18 @@ bool TopicManager::is_too_weak(const GroupKey& key) const {
     return key.durability < weakest_served(find_rule(context_.config.topics, key));
 }
 
+// A topic's kept group is stored only with its first sample, so a start may find an observed group
+// alone.
+bool TopicManager::has_dormant_observed_group(const std::string& topic) const {
+    GroupKey first;
+    first.topic = topic;
+    for (auto at = dormant_.lower_bound(first); at != dormant_.end() && at->first.topic == topic;
+         ++at) {
+        if (is_too_weak(at->first)) return true;
+    }
+    return false;
+}
+
 bool TopicManager::withhold(const GroupKey& key, Now now) {
     const auto obstacle = context_.access.obstacle(key);
     if (!obstacle) return false;
@@ -190,6 +202,7 @@ void TopicManager::on_group_opened(const store::GroupOpened& opened, Now now) {
         for (const Guid& guid : sedp.of_topic(group->meta.key.topic)) {
             if (const auto* reader = sedp.find_reader(guid)) note_reader_type(*reader, now);
         }
+        if (has_dormant_observed_group(group->meta.key.topic)) open_dormant(now);
     }
     announce_settled(now);
 }

@@ -78,6 +78,7 @@ class TopicManager {
     void open_dormant(Now now);
     // Whether the rules in force ask for more durability than the group's writers offer.
     [[nodiscard]] bool is_too_weak(const GroupKey& key) const;
+    [[nodiscard]] bool has_dormant_observed_group(const std::string& topic) const;
     // Stops serving a group that has no samples, and removes it from the store.
     void remove_empty(const GroupKey& key, ServeVerdict verdict, Now now);
     // Stops serving an open group, purges it, and then removes it from the store.
