@@ -24,9 +24,11 @@ struct Case {
 struct Joins {
     std::vector<double> first_ms;
     std::vector<double> last_ms;
+    std::vector<double> joined_ms;
     void add(const Reading& reading) {
         first_ms.push_back(reading.first_ms);
         last_ms.push_back(reading.last_ms);
+        joined_ms.push_back(reading.joined_ms);
     }
 };
 
@@ -107,7 +109,13 @@ Lines measure(const Settings& settings, const Case& what) {
                      std::ranges::max(ours.last_ms),
                      what.target)};
     }
-    return {line(", match to last", median(theirs.last_ms), median(ours.last_ms), what.target)};
+    Lines lines{line(", match to last", median(theirs.last_ms), median(ours.last_ms), what.target)};
+    // Fast DDS 3 delays its announcements by 100 ms (fact sheet 2.1). With its own writer that time
+    // precedes the reader's match, and with the daemon it follows the match.
+    if (what.vendor == Vendor::fastdds && what.count == 1)
+        lines.push_back(line(
+            ", creation to last", median(theirs.joined_ms), median(ours.joined_ms), what.target));
+    return lines;
 }
 
 // Milliseconds from the match to the first sample. A Fast DDS reader would ask in its own time.
