@@ -6,6 +6,7 @@
 #include "support/places.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <cstdlib>
 #include <stdexcept>
@@ -78,6 +79,9 @@ std::vector<double> live_map_latencies(const Settings& settings, bool with_daemo
     }
     if (latencies.size() < 2) throw std::runtime_error("no latencies in:\n" + subscriber->output());
     latencies.erase(latencies.begin());  // the first map also waits for discovery
+    if (settings.verbose)
+        say(fmt::format(
+            "  {}: {:.0f} ms", with_daemon ? "ours" : "reference", fmt::join(latencies, " ")));
     return latencies;
 }
 
