@@ -67,6 +67,14 @@ TEST_CASE_METHOD(Bench, "a round waits for the live writer's answer, and leaves 
     CHECK(search().shares.at(source_id).is_sent);
 }
 
+TEST_CASE_METHOD(Bench, "a clock that is set back does not turn an estimate into a known map") {
+    reader.rule.is_one_map = true;
+    group.opened = now.mono;
+    group.last_written = WallTime{1h};  // the round's own time is 0
+    match();
+    CHECK(search().gaps.last_map == WallTime::min());
+}
+
 TEST_CASE_METHOD(Bench, "a writer's end leaves a doubt only within its window") {
     const Duration lifetime = GENERATE(100ms, 300ms);
     match();

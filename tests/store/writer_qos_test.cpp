@@ -276,7 +276,9 @@ TEST_CASE("qos: ownership passes on") {
 }
 
 TEST_CASE("qos: a lapsed claim does not return at a restart, also after the clock was set back") {
-    Owned topic;
+    GroupMeta meta = exclusive();
+    if (GENERATE(false, true)) meta.contract = keep_all();
+    Owned topic(meta);
     topic.world.tell(UpdateOwners{.group = topic.handle, .lapses = {{w2, topic.now()}}});
     topic.second = GENERATE(100, -100);
     topic.write(w1, {900});

@@ -151,6 +151,7 @@ struct ServedGroup {
     std::uint64_t samples_taken{0};  // in this run
     // No stored sample has a later source timestamp. For those of earlier runs it is an estimate.
     WallTime last_written{WallTime::min()};
+    WallTime last_written_in_run{WallTime::min()};  // the same without that estimate
     // Without a key: the source of the last value, and when that was written at the earliest.
     std::pair<Guid, MonoTime> last_value{{}, MonoTime::min()};
     bool has_data{false};  // a writer has shown that it has samples, stored or not

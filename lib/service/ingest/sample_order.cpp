@@ -196,6 +196,7 @@ SampleOrder::Rank SampleOrder::rank(ServedGroup& group,
     if (order.clock_error == infinite_duration && sample.number > source.stored_through)
         check_order(group, source, written, now);
     group.last_written = std::max(group.last_written, written);
+    group.last_written_in_run = std::max(group.last_written_in_run, written);
     return order;
 }
 

@@ -51,6 +51,7 @@ std::optional<GroupHandle> WriterMoves::bring_along(ServedGroup& group,
     sources_.on_move(from, group, source);
     group.has_data = true;
     group.last_written = std::max(group.last_written, from.last_written);
+    group.last_written_in_run = std::max(group.last_written_in_run, from.last_written_in_run);
     context_.commands.emplace_back(store::CopyWriter{
         from.handle, group.handle, source, sources_.of(source).restarted_after, qos});
     return from.handle;

@@ -257,9 +257,7 @@ RoundInput build_round_input(const ReaderScope& scope,
                      .is_resend_only = reader.request.is_resend_only,
                      .repeats_at_once = reader.request.repeats_at_once};
     input.rule.spares_sibling = reader.request.spares_sibling;
-    // Up to the group's opening, `last_written` is only an estimate.
-    if (input.rule.is_one_map && scope.group.last_written > now - (scope.now - scope.group.opened))
-        input.gaps.last_map = scope.group.last_written;
+    if (input.rule.is_one_map) input.gaps.last_map = scope.group.last_written_in_run;
     std::ranges::copy(reader.request.missed_at_siblings, std::back_inserter(input.gaps.missed));
     std::ranges::copy(unreceived_values(scope, now), std::back_inserter(input.gaps.missed));
     for (const ServedGroup* group : groups) {

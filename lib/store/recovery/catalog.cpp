@@ -2,6 +2,7 @@
 
 #include "base/advice.hpp"
 #include "model/instance_number.hpp"
+#include "store/api/record_schema.hpp"
 #include "store/log/folders.hpp"
 #include "store/log/group_meta.hpp"
 #include "store/tables/arbiter.hpp"
@@ -10,12 +11,25 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <queue>
 #include <span>
 #include <tuple>
 #include <utility>
 
 namespace durability::store {
+namespace {
+
+// A frame does not say that its sample has moved from another group. If other writers' samples had
+// arrived meanwhile, its source has one of these records.
+bool may_have_moved(const RecordFile& records, const Guid& source) {
+    return std::ranges::any_of(
+        std::array{RecordType::moving, RecordType::overtaken}, [&](RecordType type) {
+            return records.table().contains({spec_of(type).kind, source_key(type, source)});
+        });
+}
+
+}  // namespace
 
 void RecoveryParts::report_damage(Out& out,
                                   const std::string& path,
@@ -586,9 +600,11 @@ void GroupLoader::feed(std::size_t at) {
                   collected_.oldest_first.contains(entry.log) ? EvictionOrder::oldest_first
                                                               : EvictionOrder::ended_first);
     }
-    if (is_exclusive(group_))
-        Arbiter(group_, segments_.slots())
-            .record({log.writer, &entry, key, received}, Ruling::accept);
+    if (is_exclusive(group_)) {
+        Arbiter::Candidate sample{log.writer, &entry, key, received};
+        if (may_have_moved(records_, group_.writers[log.writer].guid)) sample.moved = received;
+        Arbiter(group_, segments_.slots()).record(sample, Ruling::accept);
+    }
     history.note_received(entry.arrival, received, group_.meta.contract.max_age);
     if ((entry.flags & sample_flag::lifecycle_mask) != 0 && key != nullptr) {
         history.note_ending(*key, entry.arrival, {entry.arrival, received});

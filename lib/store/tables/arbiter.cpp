@@ -317,8 +317,9 @@ void Arbiter::record(const Candidate& sample, Ruling ruling) {
     const Ownership::Claim claim{writer, claimed_at(group_, sample)};
     group_.ownership.add(instance, claim);
     if (ruling != Ruling::accept) return;
-    // Only a log accepts a sample from before its owner's claim; see is_moved_to_log().
-    const WallTime until = keeps_last(sample) ? WallTime::max() : claim.written;
+    // Only a moved sample is accepted from before its owner's claim. Any other that seems earlier
+    // shows that the clock was set back.
+    const WallTime until = is_moved_to_log(sample) ? claim.written : WallTime::max();
     group_.ownership.drop_stronger(instance, {writer, until}, strengths(sample));
 }
 
