@@ -165,6 +165,10 @@ MonoTime map_publishers_until(const SourceTable& sources, const ServedGroup& gro
     return until;
 }
 
+bool has_ended_in_earlier_run(const PublisherLife& life) {
+    return life.ended == MonoTime::min() && !life.was_live_before_start;
+}
+
 // For a writer that has ended unseen: when it was last heard, or else the end of the downtime.
 MonoTime unheard_until(const PublisherLife& life, const ServedGroup& group) {
     return life.ended == MonoTime::min() ? group.opened : life.ended;
@@ -441,6 +445,7 @@ WriterEvidence DomainFacts::evidence(const Guid& writer,
         known.received = std::min(status->received, previous(source.first_delayed));
     if (status->announced_last > status->received) known.unreceived = status->announced_last;
     known.last_unregister = source.last_unregister;
+    known.has_uncommitted = status->committed < status->received;
     known.is_unheard = !has_all_samples(source, status);
     known.first_written = source.first_written;
     known.last_stamped = source.last_stamped;
@@ -531,7 +536,7 @@ bool DomainFacts::has_unseen_writer(const LateReader& reader, bool counts_unhear
 
 bool DomainFacts::may_have_met_unseen(const Guid& source, const LateReader& reader) const {
     const PublisherLife& life = from_.publishers.life_of(source);
-    const bool has_ended_earlier = life.ended == MonoTime::min() && !life.was_live_before_start;
+    const bool has_ended_earlier = has_ended_in_earlier_run(life);
     if (has_ended_earlier && !reader.settling.may_be_unsettled(source)) return false;
     if (life.was_live_before_start && life.ended == MonoTime::min() &&
         ((reader.precedes_daemon && !life.publisher.is_of_earlier_boot) ||
@@ -577,6 +582,9 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
     const auto* owner = from_.writers.participants().find(source.prefix);
     result.is_live = publisher.is_live() && has_endpoint(group, source, owner != nullptr);
     result.has_ended = !result.is_live;
+    result.has_earlier_end =
+        has_ended_in_earlier_run(life) &&
+        (publisher.end == Publisher::End::exit || publisher.end == Publisher::End::crash);
     const MonoTime heard = owner != nullptr && result.is_live ? owner->heard : MonoTime::min();
     result.last_heard = std::max(heard, life.ended);
     result.has_successor = publisher.is_live() && (owner != nullptr || !result.is_live) &&

@@ -24,7 +24,8 @@ struct WriterEvidence {
     SequenceNumber received{};    // by the daemon, and not delayed on the way to the store
     SequenceNumber unreceived{};  // the last announced sample, if the daemon lacks it. Else 0
     SequenceNumber last_unregister{};
-    bool is_unheard{false};                   // see has_all_samples()
+    bool has_uncommitted{false};  // samples that the daemon has received still lack arrival numbers
+    bool is_unheard{false};       // see has_all_samples()
     MonoTime first_written{MonoTime::max()};  // see SourceWriter
     MonoTime last_stamped{MonoTime::min()};   // likewise
     // The writer was found with or after the reader, with samples that it had written behind a

@@ -124,6 +124,11 @@ void Settling::restore(const ReaderScope& scope,
     const WriterState state = scope.facts.writer_state(group, source, scope.reader);
     std::optional<Arrival> after = known.unconfirmed_after(source);
     if (!after) after = known.unconfirmed_after(state.endpoint);
+    const bool is_named = known.unconfirmed.contains(source) ||
+                          (state.endpoint != Guid{} && known.unconfirmed.contains(state.endpoint));
+    // A doubt about all samples of this run says nothing of a source that had ended before.
+    if (!is_named && state.has_earlier_end && after >= scope.progress.arrival_at(group.opened))
+        after.reset();
     if (after && *after != store::max_arrival) doubts_.add(source, {*after}, resend_after_restart);
     // The writer has come and gone in this run, before the daemon has found the reader again.
     if (known.is_there() && scope.decider().has_windows() && !state.is_live &&
@@ -510,7 +515,12 @@ void Settling::begin_order_check(const ReaderScope& scope) {
         has_replayed_dispose_ = false;
     }
     if (order.follows_replay()) served_ = now;
-    order.unknown_through = std::min(order.unknown_through, scope.progress.arrival_at(now));
+    const auto is_being_stored = [&](const auto& one) {
+        return scope.evidence(one.first, one.second).has_uncommitted;
+    };
+    // An uncommitted sample may also have preceded the daemon's, and has no known arrival number.
+    if (std::ranges::none_of(pairs_, is_being_stored))
+        order.unknown_through = std::min(order.unknown_through, scope.progress.arrival_at(now));
     if (!order.overtaken.empty()) {
         order.replayed = replayed_;
         order.has_false_disposes = order.has_false_disposes || has_replayed_dispose_;

@@ -5,7 +5,6 @@
 #include "store/api/record_schema.hpp"
 #include "store/log/folders.hpp"
 #include "store/log/group_meta.hpp"
-#include "store/tables/arbiter.hpp"
 #include "store/tables/instances.hpp"
 
 #include <fmt/format.h>
@@ -565,6 +564,12 @@ void note_replaced(Group& group, WriterIndex author, const InstanceKey* key, Tim
 
 }  // namespace
 
+void GroupLoader::restore_claim(Arbiter::Candidate sample) {
+    if (may_have_moved(records_, group_.writers[sample.writer].guid))
+        sample.moved = sample.received;
+    Arbiter(group_, segments_.slots()).record(sample, Ruling::accept);
+}
+
 void GroupLoader::feed(std::size_t at) {
     const SampleIndex::Entry& entry = collected_.entries[at];
     const WallTime received = collected_.received[at];
@@ -600,11 +605,7 @@ void GroupLoader::feed(std::size_t at) {
                   collected_.oldest_first.contains(entry.log) ? EvictionOrder::oldest_first
                                                               : EvictionOrder::ended_first);
     }
-    if (is_exclusive(group_)) {
-        Arbiter::Candidate sample{log.writer, &entry, key, received};
-        if (may_have_moved(records_, group_.writers[log.writer].guid)) sample.moved = received;
-        Arbiter(group_, segments_.slots()).record(sample, Ruling::accept);
-    }
+    if (is_exclusive(group_)) restore_claim({log.writer, &entry, key, received});
     history.note_received(entry.arrival, received, group_.meta.contract.max_age);
     if ((entry.flags & sample_flag::lifecycle_mask) != 0 && key != nullptr) {
         history.note_ending(*key, entry.arrival, {entry.arrival, received});

@@ -6,6 +6,7 @@
 #include "store/log/recent_file.hpp"
 #include "store/recovery/newer_formats.hpp"
 #include "store/recovery/write_ahead_replay.hpp"
+#include "store/tables/arbiter.hpp"
 #include "store/tables/arrival_counter.hpp"
 #include "store/tables/evictor.hpp"
 #include "store/tables/takeovers.hpp"
@@ -117,6 +118,7 @@ class GroupLoader : private RecoveryParts {
     // A compacted write buffer lacks the disposes of evicted instances. Their values must go before
     // its samples are fed, which would evict alive instances in their place.
     void make_room();
+    void restore_claim(Arbiter::Candidate sample);
     void feed(std::size_t at);
     // From `begin` to `end` of what was collected; they stand in one log.
     // What feed() does with each of them, at once; false where they may differ: nothing was done.

@@ -71,6 +71,7 @@ struct WriterState {
     // At the writer's end, the reader itself disposes the instances of the later arrivals.
     Arrival disposed_after{store::max_arrival};
     bool has_ended{false};                 // false for a writer that is only silent
+    bool has_earlier_end{false};           // an earlier run of the daemon has seen it end
     std::size_t host{0};                   // see HostClock
     MonoTime last_heard{MonoTime::min()};  // min(): not in this run
     Arrival live_through{0};               // the last arrival at that time
