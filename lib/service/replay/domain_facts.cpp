@@ -169,6 +169,13 @@ bool has_ended_in_earlier_run(const PublisherLife& life) {
     return life.ended == MonoTime::min() && !life.was_live_before_start;
 }
 
+// See WriterState::has_earlier_end.
+bool has_earlier_end(const PublisherLife& life) {
+    const Publisher::End end = life.publisher.end;
+    return has_ended_in_earlier_run(life) &&
+           (end == Publisher::End::exit || end == Publisher::End::crash);
+}
+
 // For a writer that has ended unseen: when it was last heard, or else the end of the downtime.
 MonoTime unheard_until(const PublisherLife& life, const ServedGroup& group) {
     return life.ended == MonoTime::min() ? group.opened : life.ended;
@@ -582,9 +589,7 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
     const auto* owner = from_.writers.participants().find(source.prefix);
     result.is_live = publisher.is_live() && has_endpoint(group, source, owner != nullptr);
     result.has_ended = !result.is_live;
-    result.has_earlier_end =
-        has_ended_in_earlier_run(life) &&
-        (publisher.end == Publisher::End::exit || publisher.end == Publisher::End::crash);
+    result.has_earlier_end = has_earlier_end(life);
     const MonoTime heard = owner != nullptr && result.is_live ? owner->heard : MonoTime::min();
     result.last_heard = std::max(heard, life.ended);
     result.has_successor = publisher.is_live() && (owner != nullptr || !result.is_live) &&
