@@ -64,6 +64,20 @@ std::vector<Locator> reached_at(std::span<const Locator> unicast,
     return result;
 }
 
+std::optional<Locator> nearest_own(std::span<const Locator> unicast, std::span<const Locator> own) {
+    std::optional<Locator> nearest;
+    for (const Locator& theirs : unicast) {
+        const auto same = std::ranges::find_if(own, [&](const Locator& ours) {
+            return ours.kind == theirs.kind && ours.ip().matches(theirs.ip());
+        });
+        if (same != own.end() && (!nearest || is_loopback(theirs))) nearest = *same;
+    }
+    if (nearest || std::ranges::none_of(unicast, &Locator::is_udp_v4)) return nearest;
+    const auto loopback = std::ranges::find_if(
+        own, [](const Locator& ours) { return ours.is_udp_v4() && is_loopback(ours); });
+    return loopback == own.end() ? std::nullopt : std::optional(*loopback);
+}
+
 std::vector<Locator> choose_locators(std::span<const Locator> unicast,
                                      std::span<const Locator> multicast,
                                      const std::optional<Locator>& came_from,

@@ -23,6 +23,11 @@ namespace durability::discovery {
 [[nodiscard]] std::vector<Locator> reached_at(std::span<const Locator> unicast,
                                               const std::optional<Locator>& heard_at);
 
+// The one of `own` to which a participant of this host that announces `unicast` can always send:
+// that with an address of its own, loopback first. Otherwise the IPv4 loopback, if it has IPv4.
+[[nodiscard]] std::optional<Locator> nearest_own(std::span<const Locator> unicast,
+                                                 std::span<const Locator> own);
+
 // One locator, because a process listens on each of them and would get everything twice. In this
 // order: `current` while it is still announced (no flapping between the interfaces of one host);
 // the one with the address a datagram of the participant came from, since that path is known to

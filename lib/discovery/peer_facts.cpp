@@ -15,6 +15,7 @@ PeerFacts peer_facts(VendorId vendor) {
         facts.drops_unregistered = true;     // of TRANSIENT_LOCAL writers; seen on the wire
         facts.ignores_coherent_sets = true;  // ddsi_plist.c reads the parameter, nobody uses it
         facts.announces_depth = true;
+        facts.needs_single_locator = true;  // ddsi_proxy_endpoint.c, q_xmsg.c; seen with 0.10.2
     }
     if (vendor == vendor::eprosima) {
         facts.dispose_form = DisposeForm::key_hash_only;

@@ -51,6 +51,8 @@ struct PeerFacts {
     bool evicts_by_timestamp{false};
     // A reader forgets the dispose of an instance of which it has had no value.
     bool drops_unknown_disposes{false};
+    // Another announcement of an endpoint with several addresses can crash the process (1.3).
+    bool needs_single_locator{false};
 };
 
 [[nodiscard]] PeerFacts peer_facts(VendorId vendor);

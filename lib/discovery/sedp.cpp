@@ -266,6 +266,7 @@ void Sedp::refresh_audience(EntityId id) {
 SequenceNumber Sedp::announce(const EndpointData& data, Audience audience, bool stays_on_host) {
     rtps::Change change;
     change.payload = encode_endpoint(data);
+    change.announces_endpoint = data.unicast.empty();
     change.instance = to_octets(data.guid);
     change.stays_on_host = stays_on_host;
     change.source_timestamp = data.created;

@@ -1,6 +1,7 @@
 // The part of Spdp that works out where a participant is and whether it is confined to its host.
 #include "discovery/host_networks.hpp"
 #include "discovery/locator_choice.hpp"
+#include "discovery/peer_facts.hpp"
 #include "discovery/spdp.hpp"
 #include "model/ip_address.hpp"
 
@@ -91,6 +92,11 @@ void Spdp::locate(RemoteParticipant& remote) const {
     const bool is_local = sighting.sources.empty() ? is_same_host(announced, own_.default_unicast)
                                                    : sighting.is_local;
     remote.metatraffic->is_on_this_host = remote.user->is_on_this_host = is_local;
+    // A participant on another host is told only one address anyway; see name_only().
+    remote.metatraffic->endpoint_locator =
+        is_local && peer_facts(remote.data.vendor).needs_single_locator
+            ? nearest_own(announced, own_.default_unicast)
+            : std::nullopt;
     remote.had_several_paths = remote.had_several_paths || has_several_paths(remote);
     const bool chose_loopback =
         keeps_to_loopback(announced) && (!sighting.predates_network || !is_local);

@@ -36,6 +36,8 @@ struct Destination {
     // Nothing shows yet that it hears us there: whoever announced it may have named the address of
     // somebody else. It is sent what it takes to meet, and no history.
     bool is_stranger{false};
+    // Set: the only unicast locator that our endpoints announce to this participant.
+    std::optional<Locator> endpoint_locator{};
     friend bool operator==(const Destination&, const Destination&) = default;
 };
 // Shared between the participant's table and the proxies of its endpoints: either may be dropped

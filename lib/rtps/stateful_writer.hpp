@@ -91,6 +91,8 @@ struct Change {
         Buffer payload;
     };
     std::optional<VendorPayload> vendor_payload;
+    // The payload is a little-endian parameter list, which gets Destination::endpoint_locator.
+    bool announces_endpoint{false};
 };
 
 // A reader has acknowledged everything up to `number` for the first time.

@@ -2,6 +2,8 @@
 #include "rtps/gap_builder.hpp"
 #include "rtps/stateful_writer.hpp"
 #include "wire/data.hpp"
+#include "wire/parameter_id.hpp"
+#include "wire/parameter_list.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -12,6 +14,22 @@ namespace {
 
 // A DATA_FRAG without inline QoS and payload (RTPS 2.5, 9.4.5.5).
 constexpr std::size_t data_frag_overhead = 36;
+
+// Adds the reader's Destination::endpoint_locator to an announcement. The result may be in
+// `extended`.
+ByteView with_locator(ByteView payload,
+                      const Change& change,
+                      const ReaderProxy& reader,
+                      Buffer& extended) {
+    constexpr std::ptrdiff_t sentinel_size = 4;
+    const DestinationPtr& to = reader.destination();
+    if (!change.announces_endpoint || to == nullptr || !to->endpoint_locator) return payload;
+    extended.assign(payload.begin(), payload.end() - sentinel_size);
+    wire::ParameterListBuilder list(extended);
+    list.locator(wire::pid::unicast_locator, *to->endpoint_locator);
+    list.finish();
+    return extended;
+}
 // Cyclone DDS asks for no more numbers at once than its reorder buffer holds.
 constexpr std::uint32_t long_request = 64;
 
@@ -128,7 +146,8 @@ void StatefulWriter::send_change(const ReaderProxy& reader,
     data.writer = own_;
     data.number = number;
     data.inline_qos = change.inline_qos;
-    data.payload = payload_for(change, reader);
+    Buffer extended;
+    data.payload = with_locator(payload_for(change, reader), change, reader, extended);
     data.payload_kind = change.payload_kind;
     if (wire::data_size(data) <= max_submessage(reader, outbox)) {
         outbox.data(reader.destination(), data, change.source_timestamp);
@@ -146,7 +165,8 @@ void StatefulWriter::send_fragments(const ReaderProxy& reader,
     // Only the first one carries inline QoS, but all have to have the same size, also when
     // repaired.
     const std::size_t overhead = data_frag_overhead + change.inline_qos.size();
-    const ByteView payload = payload_for(change, reader);
+    Buffer extended;
+    const ByteView payload = with_locator(payload_for(change, reader), change, reader, extended);
     if (max_submessage(reader, outbox) <= overhead || payload.empty()) return;
     const std::size_t room = max_submessage(reader, outbox) - overhead;
     const DatagramLimits limits = limits_of(reader);

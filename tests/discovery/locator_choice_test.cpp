@@ -23,6 +23,19 @@ TEST_CASE("the address a datagram came from is preferred") {
     CHECK(choose_locators(List{loopback, wired, wireless}, {}, from_wireless) == List{wireless});
 }
 
+TEST_CASE("a participant of this host is given the daemon's locator on its own interface") {
+    const List own{wired, wireless, loopback};
+    const auto peer_at = [](std::uint32_t address) { return Locator::udp_v4(address, 51234); };
+    const Locator on_loopback = peer_at(0x7f000001);
+    const Locator on_bridge = peer_at(0xac110001);
+    CHECK(nearest_own(List{from_wireless}, own) == wireless);
+    CHECK(nearest_own(List{from_wireless, peer_at(0x0a000007)}, own) == wireless);
+    CHECK(nearest_own(List{from_wireless, on_loopback}, own) == loopback);
+    CHECK(nearest_own(List{on_bridge}, own) == loopback);
+    CHECK(nearest_own(List{on_bridge}, List{wired}) == std::nullopt);
+    CHECK(nearest_own(List{}, own) == std::nullopt);
+}
+
 TEST_CASE("without it the first address that is not loopback is taken") {
     CHECK(choose_locators(List{loopback, wired, wireless}, {}, std::nullopt) == List{wired});
     CHECK(choose_locators(List{loopback}, {}, std::nullopt) == List{loopback});

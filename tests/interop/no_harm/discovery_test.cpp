@@ -4,6 +4,8 @@
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
 
+#include <map>
+
 namespace durability::interop::no_harm::discovery_test {
 namespace {
 
@@ -154,6 +156,59 @@ TEST_CASE("known nodes are still recorded when multicast stops working", "[multi
         site.robot.world().stop_daemon();
         site.robot.start_daemon(requested, "network: {multicast: false}\n");
         record(local, "/after_the_restart");
+    });
+}
+
+// The addresses that Cyclone DDS has taken from each announcement of the daemon's reader, as its
+// discovery trace shows them.
+Words addresses_of_reader(const test::Process& node) {
+    const std::string before = "(as ";
+    Words found;
+    for (const std::string& line : node.lines()) {
+        if (line.find("durabilityd=stores") == std::string::npos ||
+            line.find(before) == std::string::npos)
+            continue;
+        const std::size_t begin = line.find(before) + before.size();
+        found.push_back(line.substr(begin, line.find(" ssm=") - begin));
+    }
+    return found;
+}
+
+// Cyclone DDS 0.10 can deadlock or abort when it replaces the addresses of a known endpoint, and it
+// does so unless there is one address, which has not changed.
+TEST_CASE("a restart of the daemon does not make Cyclone DDS replace an endpoint's addresses") {
+    run_once([](Site& site) {
+        World& world = site.robot.world();
+        site.robot.start_daemon(requested);
+        const auto start = [&](const std::string& interfaces, const Words& options) {
+            Words command{"env",
+                          "CYCLONEDDS_URI=<General><Interfaces>" + interfaces +
+                              "</Interfaces></General><Tracing><Category>discovery</Category>"
+                              "<OutputFile>stdout</OutputFile></Tracing>",
+                          test::program_path("peer_cyclone")};
+            command.insert(command.end(), options.begin(), options.end());
+            command.insert(command.end(),
+                           {"--domain", std::to_string(world.domain()), "--loopback", "no"});
+            command.insert(command.end(), {"--topic", "rt/map", "--durability", "transient_local"});
+            return site.robot.launch(command);
+        };
+        const std::string cable = R"(<NetworkInterface name="eth0"/>)";
+        const auto on_cable = start(cable, {"pub", "--count", "1"});
+        const auto on_both = start(cable + R"(<NetworkInterface name="lo"/>)", {"pub"});
+        const std::map<const test::Process*, std::string> nodes{{on_cable.get(), "udp/192.0.2.1:"},
+                                                                {on_both.get(), "udp/127.0.0.1:"}};
+        for (const auto& entry : nodes) {
+            const test::Process& node = *entry.first;
+            const std::string& address = entry.second;
+            await([&] { return node.output().find("MATCHED 1") != std::string::npos; }, "a match");
+            world.stop_daemon();
+            const std::size_t earlier = addresses_of_reader(node).size();
+            world.start_daemon();
+            await([&] { return addresses_of_reader(node).size() > earlier; }, "an announcement");
+            for (const std::string& taken : addresses_of_reader(node))
+                expect(taken.starts_with(address) && taken.find(' ') == std::string::npos,
+                       fmt::format("only {}, but: {}", address, taken));
+        }
     });
 }
 
