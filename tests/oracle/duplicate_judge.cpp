@@ -112,13 +112,17 @@ class DuplicateJudge {
     [[nodiscard]] bool is_evicted_by_expired(std::size_t value, Time time) const {
         int expiring = 0;
         for (std::size_t later = value + 1; later < model_.scenario.operations.size(); ++later) {
-            if (model_.instance_of(later) == model_.instance_of(value) && model_.is_value(later) &&
-                model_.expires(later) && model_.written(later) < time)
-                ++expiring;
+            if (model_.instance_of(later) != model_.instance_of(value) || !model_.is_value(later) ||
+                !model_.expires(later) || model_.written(later) >= time)
+                continue;
+            // Among writers that are not kept, the later one's depth evicts. Fast DDS announces
+            // none.
+            const Writer& evicting = model_.writer_of(model_.is_kept(later) ? value : later);
+            const int own_depth = evicting.vendor == Vendor::fast_dds ? 1 : evicting.depth;
+            const int depth = model_.is_kept(value) ? model_.scenario.topic.depth : own_depth;
+            if (++expiring >= depth && depth != keep_all) return true;
         }
-        const int depth =
-            model_.is_kept(value) ? model_.scenario.topic.depth : model_.writer_of(value).depth;
-        return depth != keep_all && expiring >= depth;
+        return false;
     }
 
     [[nodiscard]] bool is_known_replacement(std::size_t later, const Sample& copy) const {

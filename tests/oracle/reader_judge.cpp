@@ -789,9 +789,32 @@ class ReaderJudge {
         return std::ranges::adjacent_find(downtimes, hides) != downtimes.end();
     }
 
+    // Whether a writer beside a remote reader has crashed just before an outage of their link, or
+    // ended during it. The daemon cannot tell that this writer has written nothing.
+    [[nodiscard]] bool has_vanished_writer_without_operations() const {
+        for (std::size_t index = 0; index < model_.scenario.writers.size(); ++index) {
+            const Writer& writer = model_.scenario.writers[index];
+            const WriterRecord& record = model_.outcome.writers[index];
+            if (!reader_.is_remote || !writer.is_remote || !matches(writer, reader_) ||
+                record.life.to == never ||
+                std::ranges::count(model_.scenario.operations, index, &Operation::writer) > 0)
+                continue;
+            const Period unnoticed{record.life.to,
+                                   record.life.to + (record.has_crashed ? owner_lease : Time{})};
+            const auto hides = [&](const Period& down) {
+                return down.overlaps(unnoticed) &&
+                       down.from < std::max(record.life.to, record_.started) + delivery_time * 3 &&
+                       record_.started < down.to;
+            };
+            if (std::ranges::any_of(model_.outcome.link_down, hides)) return true;
+        }
+        return false;
+    }
+
     // Whether the reader may have a newer operation that the daemon could not get. The daemon knows
     // neither the key nor the time of such an operation.
     [[nodiscard]] bool may_have_missed_newer(std::size_t operation) const {
+        if (has(operation) && has_vanished_writer_without_operations()) return true;
         for (std::size_t other = 0; other < model_.scenario.operations.size(); ++other) {
             const Writer& writer = model_.writer_of(other);
             if (!matches(writer, reader_) ||

@@ -65,6 +65,21 @@ TEST_CASE("a reader that is found long after its creation waits for the writers 
               .empty());
 }
 
+TEST_CASE("a writer that was silent before an outage does not prevent a repeat") {
+    CHECK(replayed(R"(
+        topic depth=1 rule
+        world two_hosts seed=253682015
+        0.001 w0 starts
+        0.812 w1 starts fast_dds remote
+        4.838 w1 crashes
+        5.186 w2 starts fast_dds
+        5.189 w2 writes 0
+        5.204 w0 writes 0
+        7.930 r0 starts fast_dds remote
+        8.191 link drops
+        8.614 link returns)") == "1");
+}
+
 TEST_CASE("a waiting reader gets no value over that of a matched writer that has ended unseen") {
     CHECK(replayed(R"(
         topic depth=1

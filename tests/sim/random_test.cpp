@@ -540,6 +540,12 @@ class Schedule {
             })) {
             return true;
         }
+        // The daemon went down before a probe could show that the reader was reachable at the
+        // writer's end.
+        const auto follows_end = [&](MonoTime time) {
+            return talker.ended && *talker.ended <= time && time < *talker.ended + 1s;
+        };
+        if (std::ranges::any_of(ended_daemon_, follows_end)) return true;
         // What a reader had lay in records that need not be on disk.
         if (std::ranges::any_of(power_cuts_,
                                 [&](MonoTime time) { return time > listener.reader->created; })) {

@@ -118,6 +118,26 @@ std::vector<SampleId> SampleOrder::rivals_of(const ServedGroup& group,
     return rivals;
 }
 
+// A later sample from the writer's host has arrived with this delay, so the host's clock is behind
+// by no more. The bound holds when that sample has left the store. EXCLUSIVE claims need the true
+// time.
+Duration SampleOrder::error_by_neighbours(const ServedGroup& group,
+                                          const SourceWriter& source,
+                                          Now now) const {
+    Duration error = infinite_duration;
+    if (group.meta.key.ownership == OwnershipKind::exclusive) return error;
+    for (const auto& [guid, other] : group.writers) {
+        const FirstSamples& later = other.first_samples;
+        if (later.empty() || !share_host(source.location, other.location) ||
+            !yields_to(group, source, other))
+            continue;
+        const WallTime arrived = now.wall - (now.mono - later.last_arrived());
+        error =
+            std::min(error, std::max<Duration>(arrived - later.last_written(), clock_tolerance));
+    }
+    return error;
+}
+
 void SampleOrder::check_order(const ServedGroup& group,
                               SourceWriter& source,
                               WallTime written,
@@ -195,6 +215,8 @@ SampleOrder::Rank SampleOrder::rank(ServedGroup& group,
         recent_copies_.add_rivals(group, source, written, is_verified, now.mono, order.rivals);
     if (order.clock_error == infinite_duration && sample.number > source.stored_through)
         check_order(group, source, written, now);
+    if (is_backlog && order.clock_error == infinite_duration)
+        order.clock_error = error_by_neighbours(group, source, now);
     group.last_written = std::max(group.last_written, written);
     group.last_written_in_run = std::max(group.last_written_in_run, written);
     return order;

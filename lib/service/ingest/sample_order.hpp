@@ -48,6 +48,10 @@ class SampleOrder {
     [[nodiscard]] bool yields_to(const ServedGroup& group,
                                  const SourceWriter& writer,
                                  const SourceWriter& other) const;
+    // By how much the writer's unverified clock may be behind. Infinite: nothing bounds that.
+    [[nodiscard]] Duration error_by_neighbours(const ServedGroup& group,
+                                               const SourceWriter& source,
+                                               Now now) const;
     // For a sample that is ordered by its arrival: reports if its timestamp disagrees.
     void check_order(const ServedGroup& group, SourceWriter& source, WallTime written, Now now);
     // For a sample of a backlog: keeps the evidence that values of other writers have overtaken it.

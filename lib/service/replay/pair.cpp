@@ -27,6 +27,7 @@ void Pair::open(const Window& window) {
         window_.may_drop = earlier.may_drop || window.may_drop;
         window_.competes = earlier.competes || window.competes;
         window_.writes_early = earlier.writes_early || window.writes_early;
+        window_.interrupts_discovery = earlier.interrupts_discovery || !earlier.is_outage;
     }
     has_window_ = true;
     phase_ = Phase::open;
@@ -87,9 +88,15 @@ void Pair::on_end(const EndedWriter& ended, Doubts& doubts) {
     const bool has_written = ended.group != nullptr && ended.group->authors.contains(ended.source);
     const bool has_competed = has_competed_in_silence_ && ended.last_heard <= asked_;
     if (is_active() && !ended.is_empty && !has_competed) add_competitor(has_written, doubts.order);
-    due_ = MonoTime::max();
+    // Between hosts, only probes that go on until the timeout confirm the early end of a window.
+    const bool is_unconfirmed = std::exchange(due_, MonoTime::max()) != MonoTime::max() &&
+                                window_.is_between_hosts &&
+                                ended.last_heard < after(window_.since, window_.timeout);
     const Phase phase = std::exchange(phase_, Phase::settled);
-    if (phase == Phase::settled) return;
+    if (phase == Phase::settled) {
+        if (is_unconfirmed) add_dropped({ended.first_held, max_sequence_number}, doubts);
+        return;
+    }
     const bool has_outlived =
         phase == Phase::probed && is_last_probe_ && ended.last_heard > probed_;
     answer_ = has_outlived && !held_.empty() ? Answer::given : Answer::none;
@@ -125,9 +132,10 @@ bool Pair::step(const WriterEvidence& known, const Timing& timing, MonoTime now,
     const bool sends_unacknowledged = !traits.serves_history && !window_.is_writer_new &&
                                       (known.missed > window_.since || !held_.empty());
     window_.competes = window_.competes || sends_unacknowledged || known.has_backlog;
-    // A writer of any depth drops the instances that it unregisters.
-    window_.may_drop =
-        window_.may_drop || (!window_.is_outage && known.last_unregister > window_.written);
+    // A writer of any depth drops the instances that it unregisters, unless a matched reader lacks
+    // them.
+    const bool is_matched = window_.is_outage && !window_.interrupts_discovery;
+    window_.may_drop = window_.may_drop || (!is_matched && known.last_unregister > window_.written);
     const MonoTime end = end_of(window_, known);
     if (phase_ == Phase::settled && now >= due_) {
         due_ = MonoTime::max();

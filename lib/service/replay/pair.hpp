@@ -68,6 +68,7 @@ struct Window {
     bool is_checked_twice{false};  // the history may come only with a periodic message
     // The writer is new and does not wait for readers, so its first samples may come as a history.
     bool writes_early{false};
+    bool interrupts_discovery{false};  // with `is_outage`: the two may not have been matched yet
 
     [[nodiscard]] bool may_reorder() const { return competes || writes_early; }
 };

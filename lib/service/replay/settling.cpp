@@ -431,7 +431,11 @@ void Settling::ask_cut_off_writers(const ReaderScope& scope, const Outage& outag
         for (const auto& [guid, writer] : group->writers) {
             const Pair* const pair = pair_with(scope, writer);
             if (pair == nullptr || !is_beside_remote_reader(scope, *pair)) continue;
-            unheard_.suspect(guid);
+            // A writer that had ignored its probes while the link still worked has ended before.
+            const bool was_silent = pair->answer() != Pair::Answer::given &&
+                                    scope.evidence(guid, *pair).heard < pair->asked() &&
+                                    after(pair->asked(), Timing::round_trip) < outage.since;
+            if (!was_silent) unheard_.suspect(guid);
             ask(scope, writer);
         }
     }

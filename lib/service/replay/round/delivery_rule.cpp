@@ -18,7 +18,10 @@ bool may_overwrite_unstored(const store::ListedSample& sample, const Round& roun
     // A stored value of a writer beside the reader is such a proof, and a known match comes close.
     const bool is_new =
         round.is_doubted(sample) ? reader.has_only_first_history : reader.misses(sample);
-    const bool is_first_history = is_new && sample.arrival <= reader.left_at &&
+    // An earlier round has delivered the history up to this dispose, and has deferred it.
+    const bool is_deferred = reader.has_had_round && sample.lifecycle != Lifecycle::data &&
+                             round.is_value(sample) && !round.has_chosen(sample);
+    const bool is_first_history = is_new && !is_deferred && sample.arrival <= reader.left_at &&
                                   !round.input().gaps.was_matched &&
                                   !round.writer(sample.id.writer).was_beside_reader &&
                                   (round.input().gaps.unheard_after == 0 ||

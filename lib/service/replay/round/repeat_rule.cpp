@@ -39,14 +39,14 @@ class RepeatCheck {
                    !(risks_missed || (risks_unheard && is_unlikely));
         }
         if (risks_missed || risks_unheard || has_disputed_order()) return false;
-        if (may_be_rejected()) return true;
-        return std::ranges::any_of(order_.competing, [this](const Guid& source) {
-            return writer_may_have_sent_older(source);
-        });
+        return may_be_rejected() || writers_may_have_sent_older();
     }
 
+    // For a sample that needs_repeat() has declined.
     [[nodiscard]] bool is_withheld() const {
-        return is_in_interrupted_check() && is_exposed() && daemon_may_have_sent_older();
+        if (!is_exposed()) return false;
+        return (is_in_interrupted_check() && daemon_may_have_sent_older()) ||
+               (may_overwrite_unheard(sample_, round_) && writers_may_have_sent_older());
     }
 
   private:
@@ -135,6 +135,12 @@ class RepeatCheck {
         });
     }
 
+    [[nodiscard]] bool writers_may_have_sent_older() const {
+        return std::ranges::any_of(order_.competing, [this](const Guid& source) {
+            return writer_may_have_sent_older(source);
+        });
+    }
+
     // Whether the history that `source` has sent the reader may hold an older value of the
     // instance: one that the store has, or one that it has evicted.
     [[nodiscard]] bool writer_may_have_sent_older(const Guid& source) const {
@@ -170,8 +176,9 @@ bool needs_repeat(const store::ListedSample& sample, const Round& round) {
 }
 
 bool is_repeat_withheld(const store::ListedSample& sample, const Round& round) {
+    const Reordering& order = round.input().reader.doubts.order;
     return sample.instance != 0 &&
-           round.input().reader.doubts.order.unknown_after < sample.arrival &&
+           (order.unknown_after < sample.arrival || !order.competing.empty()) &&
            RepeatCheck(sample, round).is_withheld();
 }
 

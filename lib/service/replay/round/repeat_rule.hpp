@@ -9,8 +9,8 @@ namespace durability::service {
 
 // Whether the sample is the newest of its instance, and an older one may have followed it.
 [[nodiscard]] bool needs_repeat(const store::ListedSample& sample, const Round& round);
-// For a sample that is not sent: whether a restart has interrupted its order check, and only the
-// risk of overwriting a value that the store lacks prevents the repeat.
+// For a sample that is not sent: whether an older value may have followed it, and only the risk of
+// overwriting a value that the store lacks prevents the repeat.
 [[nodiscard]] bool is_repeat_withheld(const store::ListedSample& sample, const Round& round);
 
 }  // namespace durability::service

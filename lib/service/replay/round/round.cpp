@@ -104,7 +104,7 @@ void Round::note_overwritten(const std::map<Guid, store::ReplacedInstances>& sou
 }
 
 void Round::note_chosen(const store::ListedSample& sample) {
-    if (input_.ends_with_repeats() && is_value(sample))
+    if ((input_.ends_with_repeats() || input_.gaps.unheard_after != 0) && is_value(sample))
         chosen_[input_.rule.series_of(sample.instance, sample.id.writer)] = value_of(sample);
     // Under KEEP_LAST, a single writer's samples are stored in the order in which it wrote them.
     const bool is_ordered = input_.writers.size() < 2 && input_.gaps.evicts;
@@ -116,7 +116,12 @@ void Round::note_chosen(const store::ListedSample& sample) {
 
 bool Round::follows_chosen(const store::ListedSample& sample) const {
     const auto last = chosen_.find(input_.rule.series_of(sample.instance, sample.id.writer));
-    return last != chosen_.end() && input_.rule.needs_repeat(value_of(sample), last->second);
+    return input_.ends_with_repeats() && last != chosen_.end() &&
+           input_.rule.needs_repeat(value_of(sample), last->second);
+}
+
+bool Round::has_chosen(const store::ListedSample& sample) const {
+    return chosen_.contains(input_.rule.series_of(sample.instance, sample.id.writer));
 }
 
 bool Round::is_crossed(const store::ListedSample& sample) const {
@@ -132,8 +137,7 @@ bool Round::is_crossed(const store::ListedSample& sample) const {
 }
 
 bool Round::may_follow_chosen(const store::ListedSample& sample) const {
-    return !input_.ends_with_repeats() ||
-           chosen_.contains(input_.rule.series_of(sample.instance, sample.id.writer));
+    return !input_.ends_with_repeats() || has_chosen(sample);
 }
 
 // --- events
@@ -192,7 +196,9 @@ const Guid* Round::live_sender(const store::ListedSample& sample) const {
     // for a doubt that its end has left.
     const bool is_given_up =
         sample.is_left || (writer(sample.id.writer).has_ended && is_doubted(sample));
-    if (!is_given_up && is_held(sample, share.history)) return &found->first;
+    // A doubt may also cover what the writer has written since its answer.
+    const bool is_later = !share.history.empty() && sample.id.number > share.fence;
+    if (!is_given_up && (is_later || is_held(sample, share.history))) return &found->first;
     const auto relayed = std::ranges::find_if(
         share.relayed, [&](const auto& part) { return part.numbers.contains(sample.id.number); });
     return relayed == share.relayed.end() ? nullptr : &relayed->by;

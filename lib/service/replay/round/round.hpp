@@ -59,6 +59,9 @@ class Round {
     [[nodiscard]] bool is_value(const store::ListedSample& sample) const;
     // With RoundInput::repeats_at_once: whether the sample must follow an older one of this round.
     [[nodiscard]] bool follows_chosen(const store::ListedSample& sample) const;
+    // With repeats or an unseen end: whether the round sends an earlier value of the sample's
+    // instance.
+    [[nodiscard]] bool has_chosen(const store::ListedSample& sample) const;
     // Whether the sample is the newest value of its instance, or its writer's unregister of that
     // value, and another writer's older value has arrived later.
     [[nodiscard]] bool is_crossed(const store::ListedSample& sample) const;
