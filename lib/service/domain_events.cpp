@@ -55,8 +55,10 @@ void DomainService::settle_publishers(Now now) {
     // While the store takes no more, a successor's samples have not been submitted.
     if (context_.store_blocked) return;
     const SourceTable::Changes changes = publishers_->settle();
-    for (const Guid& writer : changes.probes)
+    for (const Guid& writer : changes.probes) {
         participants_[Side::ingest]->probe_writer(writer, now.mono);
+        publishers_->sources().on_probed(writer, now.mono);
+    }
     for (const std::string& topic : changes.topics) {
         launches_->on_publishers_changed(topic, now.mono);
         replay_->on_publishers_changed(topic, now);

@@ -33,6 +33,9 @@ struct PublisherLife {
     std::uint64_t answer_order{0};  // only on a kept map
     // Likewise for the first probe that it has not answered. 0: it has answered all, or has exited.
     std::uint64_t probe_order{0};
+    MonoTime probed{MonoTime::max()};  // when that probe was sent
+    // When a remote publisher has last answered such a probe after an outage. min(): never.
+    MonoTime returned{MonoTime::min()};
 };
 
 }  // namespace durability::service

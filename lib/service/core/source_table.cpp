@@ -210,10 +210,19 @@ void SourceTable::probe(const Guid& source) {
     if (life_of(source).probe_order == 0) lives_.at(source).probe_order = ++last_order_;
 }
 
-void SourceTable::on_answered(const ServedGroup& group, const Guid& source) {
+void SourceTable::on_probed(const Guid& source, MonoTime now) {
+    if (life_of(source).probe_order != 0)
+        lives_.at(source).probed = std::min(life_of(source).probed, now);
+}
+
+void SourceTable::on_answered(const ServedGroup& group, const Guid& source, MonoTime now) {
     if (!invariant(of(source).is_live(), "a source that answers is live")) return;
-    lives_.at(source).answer_order = ++last_order_;
-    lives_.at(source).probe_order = 0;
+    PublisherLife& life = lives_.at(source);
+    life.answer_order = ++last_order_;
+    life.probe_order = 0;
+    if (now > after(std::exchange(life.probed, MonoTime::max()), Timing::unreachable) &&
+        !life.publisher.location.is_on_this_machine())
+        life.returned = now;
     changes_.topics.insert(group.meta.key.topic);
 }
 

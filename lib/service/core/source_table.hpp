@@ -78,8 +78,9 @@ class SourceTable {
     void on_alive(const ServedGroup& group, const SourceWriter& writer, const Publisher& seen);
     // Requests a probe, and sets PublisherLife::probe_order.
     void probe(const Guid& source);
+    void on_probed(const Guid& source, MonoTime now);
     // Sets PublisherLife::answer_order. The source is live.
-    void on_answered(const ServedGroup& group, const Guid& source);
+    void on_answered(const ServedGroup& group, const Guid& source, MonoTime now);
     // False: the source has no row, or its end was known.
     bool on_end(ServedGroup& group, const Guid& source, Publisher::End end, MonoTime last_heard);
     // After on_end(): the evidence was a closed port, so discovery still lists the writer.

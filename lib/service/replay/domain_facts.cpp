@@ -150,9 +150,10 @@ bool is_outlived(const PublisherLife& life,
 MonoTime map_publishers_until(const SourceTable& sources, const ServedGroup& group) {
     MonoTime until = MonoTime::min();
     for (const auto& [guid, writer] : group.writers) {
-        if (writer.location.is_on_this_machine() ||
-            sources.life_of(writer.source).ended == MonoTime::min())
-            continue;
+        const PublisherLife& life = sources.life_of(writer.source);
+        const MonoTime returned = std::max(
+            life.returned, life.ended == MonoTime::min() ? MonoTime::min() : writer.appeared);
+        if (writer.location.is_on_this_machine() || returned == MonoTime::min()) continue;
         const discovery::Location& host = writer.location;
         const auto is_lost_with_it = [&](const Guid& source) {
             const Publisher& other = sources.of(source);
@@ -160,7 +161,7 @@ MonoTime map_publishers_until(const SourceTable& sources, const ServedGroup& gro
                    discovery::have_same_host(other.location, host);
         };
         if (std::ranges::any_of(group.authors, is_lost_with_it))
-            until = std::max(until, after(writer.appeared, Timing::periodic_repair));
+            until = std::max(until, after(returned, Timing::periodic_repair));
     }
     return until;
 }

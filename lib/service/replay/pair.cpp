@@ -121,10 +121,17 @@ void Pair::on_silence(const WriterEvidence& known, Reordering& order) {
     if (has_competed_in_silence_) add_competitor(known.received.value > 0, order);
 }
 
+// Dust DDS and RustDDS send no HEARTBEAT once everything is acknowledged. From the vendors that do,
+// what arrives just after the probe may have been sent before a crash.
+bool Pair::is_live_without_answer(const WriterEvidence& known) const {
+    const bool always_answers =
+        traits.vendor == vendor::eclipse || traits.vendor == vendor::eprosima;
+    return known.heard > after(asked_, always_answers ? Timing::round_trip : Duration{});
+}
+
 bool Pair::step(const WriterEvidence& known, const Timing& timing, MonoTime now, Doubts& doubts) {
-    // Dust DDS and RustDDS send no HEARTBEAT once everything is acknowledged.
     if (answer_ == Answer::pending && now >= after(asked_, timing.writer_answer)) {
-        if (known.held && known.heard > asked_) on_answer(*known.held, now);
+        if (known.held && is_live_without_answer(known)) on_answer(*known.held, now);
         if (answer_ == Answer::pending) on_silence(known, doubts.order);
     }
     if (!is_active()) return false;

@@ -140,6 +140,7 @@ class Pair {
     }
 
   private:
+    [[nodiscard]] bool is_live_without_answer(const WriterEvidence& known) const;
     void on_silence(const WriterEvidence& known, Reordering& order);
     void conclude(const WriterEvidence& known, MonoTime now, Doubts& doubts);
     void add_dropped(SequenceRange held, Doubts& doubts);
