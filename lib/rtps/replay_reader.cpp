@@ -236,11 +236,12 @@ void ReplayReader::repair_one(SequenceNumber number,
     if (loaded->repaired != MonoTime::min() &&
         now - loaded->repaired < replay_pace::repair_interval)
         return;
-    loaded->repaired = last_sent_ = now;
+    loaded->repaired = now;
     if (!loaded->sample.available) {
         channel_.gap({number, number}, out);
         return;
     }
+    last_sent_ = now;
     if (loaded->fragments == 0) {
         send_data(number, loaded->sample, context, out);
         return;

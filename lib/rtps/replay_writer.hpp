@@ -145,7 +145,7 @@ class ReplayWriter {
         SequenceNumber high{0};
         bool has_unacknowledged{false};
         std::uint64_t progress{0};  // see ReplayReader::progress()
-        MonoTime last_sent{MonoTime::min()};
+        MonoTime last_sent{MonoTime::min()};  // a repair by GAP does not count
         bool awaits_siblings{false};  // to acknowledge the GAP of a barrier
         bool is_catching_up{false};   // so the reader takes any DATA that precedes its GAP
     };
