@@ -23,8 +23,8 @@ namespace durability::discovery {
 [[nodiscard]] std::vector<Locator> reached_at(std::span<const Locator> unicast,
                                               const std::optional<Locator>& heard_at);
 
-// The one of `own` to which a participant of this host that announces `unicast` can always send:
-// that with an address of its own, loopback first. Otherwise the IPv4 loopback, if it has IPv4.
+// The locator in `own` that a participant of this host reaches most directly: one whose address it
+// announces itself in `unicast`, loopback first. Otherwise the IPv4 loopback, if it uses IPv4.
 [[nodiscard]] std::optional<Locator> nearest_own(std::span<const Locator> unicast,
                                                  std::span<const Locator> own);
 

@@ -144,10 +144,10 @@ class ReplayWriter {
         SequenceNumber acknowledged{0};
         SequenceNumber high{0};
         bool has_unacknowledged{false};
-        std::uint64_t progress{0};  // see ReplayReader::progress()
+        std::uint64_t progress{0};            // see ReplayReader::progress()
         MonoTime last_sent{MonoTime::min()};  // a repair by GAP does not count
-        bool awaits_siblings{false};  // to acknowledge the GAP of a barrier
-        bool is_catching_up{false};   // so the reader takes any DATA that precedes its GAP
+        bool awaits_siblings{false};          // to acknowledge the GAP of a barrier
+        bool is_catching_up{false};           // so the reader takes any DATA that precedes its GAP
     };
     [[nodiscard]] std::optional<ReaderStatus> status(const Guid& reader) const;
     [[nodiscard]] std::size_t reader_count() const { return index_.size(); }

@@ -14,6 +14,8 @@ namespace {
 
 // A DATA_FRAG without inline QoS and payload (RTPS 2.5, 9.4.5.5).
 constexpr std::size_t data_frag_overhead = 36;
+// Cyclone DDS asks for no more numbers at once than its reorder buffer holds.
+constexpr std::uint32_t long_request = 64;
 
 // Adds the reader's Destination::endpoint_locator to an announcement. The result may be in
 // `extended`.
@@ -30,8 +32,6 @@ ByteView with_locator(ByteView payload,
     list.finish();
     return extended;
 }
-// Cyclone DDS asks for no more numbers at once than its reorder buffer holds.
-constexpr std::uint32_t long_request = 64;
 
 void send(std::optional<wire::Gap> gap, const ReaderProxy& reader, Outbox& outbox) {
     if (gap) outbox.gap(reader.destination(), *gap);

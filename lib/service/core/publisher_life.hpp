@@ -34,7 +34,7 @@ struct PublisherLife {
     // Likewise for the first probe that it has not answered. 0: it has answered all, or has exited.
     std::uint64_t probe_order{0};
     MonoTime probed{MonoTime::max()};  // when that probe was sent
-    // When a remote publisher has last answered such a probe after an outage. min(): never.
+    // When a remote publisher last answered such a probe only after an outage. min(): never.
     MonoTime returned{MonoTime::min()};
 };
 

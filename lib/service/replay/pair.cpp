@@ -129,12 +129,8 @@ bool Pair::is_live_without_answer(const WriterEvidence& known) const {
     return known.heard > after(asked_, always_answers ? Timing::round_trip : Duration{});
 }
 
-bool Pair::step(const WriterEvidence& known, const Timing& timing, MonoTime now, Doubts& doubts) {
-    if (answer_ == Answer::pending && now >= after(asked_, timing.writer_answer)) {
-        if (known.held && is_live_without_answer(known)) on_answer(*known.held, now);
-        if (answer_ == Answer::pending) on_silence(known, doubts.order);
-    }
-    if (!is_active()) return false;
+// What the writer has turned out to do since the window was opened.
+void Pair::add_risks(const WriterEvidence& known) {
     // A writer without a history still sends what it holds for lack of an acknowledgement.
     const bool sends_unacknowledged = !traits.serves_history && !window_.is_writer_new &&
                                       (known.missed > window_.since || !held_.empty());
@@ -143,6 +139,15 @@ bool Pair::step(const WriterEvidence& known, const Timing& timing, MonoTime now,
     // them.
     const bool is_matched = window_.is_outage && !window_.interrupts_discovery;
     window_.may_drop = window_.may_drop || (!is_matched && known.last_unregister > window_.written);
+}
+
+bool Pair::step(const WriterEvidence& known, const Timing& timing, MonoTime now, Doubts& doubts) {
+    if (answer_ == Answer::pending && now >= after(asked_, timing.writer_answer)) {
+        if (known.held && is_live_without_answer(known)) on_answer(*known.held, now);
+        if (answer_ == Answer::pending) on_silence(known, doubts.order);
+    }
+    if (!is_active()) return false;
+    add_risks(known);
     const MonoTime end = end_of(window_, known);
     if (phase_ == Phase::settled && now >= due_) {
         due_ = MonoTime::max();

@@ -141,6 +141,7 @@ class Pair {
 
   private:
     [[nodiscard]] bool is_live_without_answer(const WriterEvidence& known) const;
+    void add_risks(const WriterEvidence& known);
     void on_silence(const WriterEvidence& known, Reordering& order);
     void conclude(const WriterEvidence& known, MonoTime now, Doubts& doubts);
     void add_dropped(SequenceRange held, Doubts& doubts);

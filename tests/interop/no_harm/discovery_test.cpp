@@ -1,6 +1,8 @@
 // The daemon does not change which nodes find and understand each other: H3 and H8.
 #include "scenario.hpp"
 
+#include "support/places.hpp"
+
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
 
