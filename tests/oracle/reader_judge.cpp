@@ -321,6 +321,11 @@ class ReaderJudge {
                             : model_.may_seem_newer(older.operation, newer.operation) ||
                                   model_.may_seem_replaced(newer.operation))
             return Cause::received_in_that_order;
+        // A writer that seems confined has a group of its own. Its samples do not wait for the
+        // owners of the other group, and so can be stored before those that do.
+        if (takes_history() && topic_.is_exclusive && model_.may_seem_confined(newer.operation) &&
+            can_cross(model_, older.operation, newer.operation))
+            return Cause::received_in_that_order;
         // In a history, an autodispose stands where the daemon saw the deletion of its writer.
         if (topic_.depth != 1 && older.is_autodispose &&
             model_.record_of_writer(older.operation).life.to + delivery_time >=
@@ -611,6 +616,11 @@ class ReaderJudge {
             return model_.is_kept(one) && model_.received(one) != never && !model_.expires(one);
         };
         if (std::ranges::none_of(history, is_kept_here)) return Cause::never_received;
+        const auto is_kept_in_reach = [&](std::size_t one) {
+            return is_kept_here(one) && !may_seem_out_of_reach(one);
+        };
+        if (!model_.is_kept(newer) && std::ranges::none_of(history, is_kept_in_reach))
+            return Cause::seemed_confined;
         if (newer != history.back()) {
             const History rest(history.begin(), known.base());
             const bool has_rest =

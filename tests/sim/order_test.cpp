@@ -225,7 +225,10 @@ TEST_CASE("the newest value comes last when a writer has waited only for the dae
     const int samples = GENERATE(0, 1, 2);
     const std::optional<Ending> ending =
         GENERATE(as<std::optional<Ending>>{}, std::nullopt, Ending::farewell, Ending::killed);
-    CAPTURE(shares_instance, samples, ending.has_value(), ending == Ending::killed);
+    // The client headers add the mark with the first wait, after the writer's first announcement.
+    const bool is_marked_later = GENERATE(false, true);
+    CAPTURE(
+        shares_instance, samples, ending.has_value(), ending == Ending::killed, is_marked_later);
     const EndpointChoice table{.depth = 1, .keyed = true, .applies_depth = true};
     EndpointChoice relying = table;
     relying.user_data = "durabilityd=relies;";
@@ -247,8 +250,12 @@ TEST_CASE("the newest value comes last when a writer has waited only for the dae
 
     Application& slow = world.start_application(vendor::eprosima, Placement{});
     world.part(slow, listener);
-    ModelWriter& older = world.create_writer(slow, relying);
+    ModelWriter& older = world.create_writer(slow, is_marked_later ? table : relying);
     const Guid older_guid = older.guid();
+    if (is_marked_later) {
+        world.run(50ms);
+        slow.change_writer(older, relying);
+    }
     for (int key = 1; key <= samples; ++key)
         world.change(slow, older, {.key = static_cast<std::uint8_t>(key), .value = 1});
     REQUIRE(world.run_until_kept(older));

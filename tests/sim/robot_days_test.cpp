@@ -271,6 +271,8 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
          53371996},
         {"a publisher's last packets arrive just after the probe that it never answers", 314526513},
         {"an outage outlasts the lease of only the publisher with the newest map", 314529219},
+        {"a VOLATILE subscriber starts while its sibling's first history crosses the link",
+         212096797},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

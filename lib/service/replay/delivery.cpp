@@ -18,8 +18,8 @@ constexpr std::string_view served_before = "another reader of its process was se
 constexpr std::string_view cure_of_late_comer =
     "let the reader request TRANSIENT_LOCAL, or set compatibility.spdp_vendor: cyclonedds";
 
-constexpr std::string_view resend_overheard =
-    "a new VOLATILE reader may have received a resend to another reader of its process";
+constexpr std::string_view replay_overheard =
+    "a new VOLATILE reader may have received a replay to another reader of its process";
 
 constexpr std::string_view other_type =
     "the stored messages have another ROS 2 type hash than the subscriber, which would misread "
@@ -120,8 +120,8 @@ void Delivery::add_reader(LateReader added, Now now) {
     if (reader.has_other_type && reader.data.qos.durability != DurabilityKind::volatile_)
         return refuse(reader, other_type, cure_of_other_type, now);
     if (!reader.wants_history()) {
-        if (may_have_overheard_resend(reader, readers_))
-            report_unverified(reader, {}, resend_overheard, now);
+        if (may_have_overheard_replay(reader, readers_))
+            report_unverified(reader, {}, replay_overheard, now);
         reader.cure = "to get history, let the reader request TRANSIENT_LOCAL";
         return serve_nothing(reader, "requests VOLATILE");
     }

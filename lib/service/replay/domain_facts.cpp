@@ -453,6 +453,7 @@ WriterEvidence DomainFacts::evidence(const Guid& writer,
         known.received = std::min(status->received, previous(source.first_delayed));
     if (status->announced_last > status->received) known.unreceived = status->announced_last;
     known.last_unregister = source.last_unregister;
+    known.relies_on_service = discovery::relies_on_service(source.data);
     known.has_uncommitted = status->committed < status->received;
     known.is_unheard = !has_all_samples(source, status);
     known.first_written = source.first_written;

@@ -86,6 +86,7 @@ void Pair::on_end(const EndedWriter& ended, Doubts& doubts) {
     const bool needs_window = ended.group != nullptr && !ended.group->policy.is_cover();
     if (answer_ == Answer::pending || (needs_window && !has_window_)) answer_ = Answer::none;
     const bool has_written = ended.group != nullptr && ended.group->authors.contains(ended.source);
+    if (ended.relies_on_service) add_early_writes();
     const bool has_competed = has_competed_in_silence_ && ended.last_heard <= asked_;
     if (is_active() && !ended.is_empty && !has_competed) add_competitor(has_written, doubts.order);
     // Between hosts, only probes that go on until the timeout confirm the early end of a window.
@@ -129,12 +130,17 @@ bool Pair::is_live_without_answer(const WriterEvidence& known) const {
     return known.heard > after(asked_, always_answers ? Timing::round_trip : Duration{});
 }
 
+void Pair::add_early_writes() {
+    window_.writes_early = window_.writes_early || (traits.serves_history && window_.is_writer_new);
+}
+
 // What the writer has turned out to do since the window was opened.
 void Pair::add_risks(const WriterEvidence& known) {
     // A writer without a history still sends what it holds for lack of an acknowledgement.
     const bool sends_unacknowledged = !traits.serves_history && !window_.is_writer_new &&
                                       (known.missed > window_.since || !held_.empty());
     window_.competes = window_.competes || sends_unacknowledged || known.has_backlog;
+    if (known.relies_on_service) add_early_writes();
     // A writer of any depth drops the instances that it unregisters, unless a matched reader lacks
     // them.
     const bool is_matched = window_.is_outage && !window_.interrupts_discovery;

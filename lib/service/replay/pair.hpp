@@ -34,6 +34,7 @@ struct WriterEvidence {
     // Writer and reader know each other's participant, and both have answered every probe.
     bool is_responsive{false};
     bool is_reader_unreachable{false};
+    bool relies_on_service{false};  // the client headers announce that only with their first wait
     MonoTime missed{MonoTime::min()};  // when either last left a probe unanswered
     // When the two have discovered each other at the latest, by how long the daemon took for each.
     MonoTime discovered_by{MonoTime::min()};
@@ -141,6 +142,7 @@ class Pair {
 
   private:
     [[nodiscard]] bool is_live_without_answer(const WriterEvidence& known) const;
+    void add_early_writes();
     void add_risks(const WriterEvidence& known);
     void on_silence(const WriterEvidence& known, Reordering& order);
     void conclude(const WriterEvidence& known, MonoTime now, Doubts& doubts);

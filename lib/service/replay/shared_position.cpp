@@ -63,9 +63,14 @@ bool was_undiscovered_in_round(const LateReader& reader, const Siblings& readers
            });
 }
 
-bool may_have_overheard_resend(const LateReader& reader, const Siblings& readers) {
+// A first history reaches other readers only in a process that has lost the daemon's lease.
+bool may_have_overheard_replay(const LateReader& reader, const Siblings& readers) {
+    const bool has_returned =
+        std::ranges::any_of(readers, [](const auto& entry) { return entry.second.was_cut_off; });
     return reader.shares_position() && std::ranges::any_of(readers, [&](const auto& entry) {
-               return entry.second.resent > 0 && was_served_since(entry.second, reader.created);
+               const LateReader& sibling = entry.second;
+               return (sibling.resent > 0 || (has_returned && sibling.has_replay)) &&
+                      was_served_since(sibling, reader.created);
            });
 }
 

@@ -29,8 +29,8 @@ using Siblings = std::map<Guid, LateReader>;  // the readers of one delivery
 [[nodiscard]] bool may_have_overheard_history(const LateReader& reader, const Siblings& readers);
 // Whether a sibling's round has ended between the new reader's creation and its discovery.
 [[nodiscard]] bool was_undiscovered_in_round(const LateReader& reader, const Siblings& readers);
-// Whether a resend to a sibling may have reached the new VOLATILE reader before its discovery.
-[[nodiscard]] bool may_have_overheard_resend(const LateReader& reader, const Siblings& readers);
+// Whether a replay to a sibling may have reached the new VOLATILE reader before its discovery.
+[[nodiscard]] bool may_have_overheard_replay(const LateReader& reader, const Siblings& readers);
 // Whether the resend begins together with a sibling's larger history. No barrier separates readers
 // that begin together, so the reader takes those samples that arrive before its GAP.
 [[nodiscard]] bool resends_beside_history(const LateReader& reader, const Siblings& readers);

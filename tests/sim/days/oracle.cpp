@@ -256,9 +256,17 @@ class DayRules {
         if (!is_kept_ || subscriber.node.vendor != vendor::eclipse ||
             extra.at > subscriber.life.from + 2 * delay + time_in_flight)
             return false;
+        // A process that has lost the daemon's lease can overhear a first history too.
+        const auto was_cut_off = [&](const EndpointLife& other) {
+            return extra.daemon != other.node.placement.host &&
+                   std::ranges::any_of(timeline_.link_down, [&](const Period& down) {
+                       return down.overlaps(other.life) && down.from < extra.at;
+                   });
+        };
         return std::ranges::any_of(timeline_.subscribers, [&](const EndpointLife& other) {
             return other.process == subscriber.process && other.topic == subscriber.topic &&
-                   other.qos.is_latched && other.life.overlaps(publisher.life);
+                   other.qos.is_latched &&
+                   (other.life.overlaps(publisher.life) || was_cut_off(other));
         });
     }
 

@@ -49,7 +49,7 @@ enum class Fault : std::uint8_t {
     // As either, but an outage hid the older value and its writer's clock from the daemon until it
     // had the newer one, and the daemon has reported that.
     unverified_order,
-    // As `to_volatile`, but a resend to another subscriber of the Cyclone DDS process was sent
+    // As `to_volatile`, but a replay to another subscriber of the Cyclone DDS process was sent
     // before the daemon could know of this one, and the daemon has reported that.
     overheard,
     // As either, but two hosts published the two values within 100 ms.
