@@ -402,7 +402,9 @@ class ReaderJudge {
     // The reader may have it, so the repeat could do the same harm as its absence.
     [[nodiscard]] bool is_repeat_interrupted(const Sample& older, std::size_t newer) const {
         const auto loses_sample = [&](const Period& down) {
-            if (std::chrono::abs(down.from - older.at) > 2 * delivery_time) return false;
+            if (down.from < older.at - 2 * delivery_time ||
+                down.from > older.at + 2 * delivery_time + wait_for_crashed(older.at))
+                return false;
             for (std::size_t lost = newer + 1; lost < model_.scenario.operations.size(); ++lost) {
                 if (model_.written(lost) < down.to + 1s && model_.received(lost) == never &&
                     matches(model_.writer_of(lost), reader_))
@@ -603,6 +605,21 @@ class ReaderJudge {
                });
     }
 
+    // Without a kept value in the reader's reach, the daemon serves nothing of a writer that it
+    // only observes.
+    [[nodiscard]] Cause why_nothing_is_kept(const History& history, std::size_t newest) const {
+        const auto is_kept_here = [this](std::size_t one) {
+            return model_.is_kept(one) && model_.received(one) != never && !model_.expires(one);
+        };
+        if (std::ranges::none_of(history, is_kept_here)) return Cause::never_received;
+        const auto is_in_reach = [&](std::size_t one) {
+            return is_kept_here(one) && !may_seem_out_of_reach(one);
+        };
+        return model_.is_kept(newest) || std::ranges::any_of(history, is_in_reach)
+                   ? Cause::none
+                   : Cause::seemed_confined;
+    }
+
     // Why the reader ends with `last`, and not with the end of `history`.
     [[nodiscard]] Cause why_behind(const History& history,
                                    const std::optional<Sample>& last) const {
@@ -611,16 +628,8 @@ class ReaderJudge {
         });
         if (known == history.rend()) return Cause::never_received;
         const std::size_t newer = *known;
-        // Without a kept value, the daemon serves nothing of a writer that it only observes.
-        const auto is_kept_here = [this](std::size_t one) {
-            return model_.is_kept(one) && model_.received(one) != never && !model_.expires(one);
-        };
-        if (std::ranges::none_of(history, is_kept_here)) return Cause::never_received;
-        const auto is_kept_in_reach = [&](std::size_t one) {
-            return is_kept_here(one) && !may_seem_out_of_reach(one);
-        };
-        if (!model_.is_kept(newer) && std::ranges::none_of(history, is_kept_in_reach))
-            return Cause::seemed_confined;
+        if (const Cause cause = why_nothing_is_kept(history, newer); cause != Cause::none)
+            return cause;
         if (newer != history.back()) {
             const History rest(history.begin(), known.base());
             const bool has_rest =
@@ -832,8 +841,8 @@ class ReaderJudge {
                 continue;
             if (model_.received(other) == never) return true;
             // The daemon cannot tell whether the writer went on during an outage.
-            const bool is_replaced_beside_reader =
-                other > operation && reader_.is_remote && writer.is_remote &&
+            const bool is_written_beside_reader =
+                other != operation && reader_.is_remote && writer.is_remote &&
                 model_.instance_of(other) == model_.instance_of(operation);
             const Time end = model_.record_of_writer(other).life.to;
             if (has(operation) && may_have_met_in_downtime(model_.record_of_writer(other)))
@@ -841,7 +850,7 @@ class ReaderJudge {
             if (end != never &&
                 (record_.started < end + owner_lease || is_awaited_at_restart(end)) &&
                 !model_.is_connected(writer, {end, end + owner_lease}) &&
-                (has(operation) || is_replaced_beside_reader ||
+                (has(operation) || is_written_beside_reader ||
                  model_.may_seem_alive(operation, record_.started)))
                 return true;
         }

@@ -80,6 +80,21 @@ TEST_CASE("a writer that was silent before an outage does not prevent a repeat")
         8.614 link returns)") == "1");
 }
 
+TEST_CASE("a writer that had expired before the reader started was not cut off with it") {
+    CHECK(replayed(R"(
+        topic depth=5
+        world two_hosts
+        4.836 w0 starts persistent remote
+        5.275 w0 writes 0
+        23.399 w0 crashes
+        23.707 w1 starts persistent remote program=w0
+        23.922 w1 writes 0
+        24.512 w1 exits
+        34.957 r0 starts fast_dds remote
+        35.381 link drops
+        57.232 link returns)") == "0 1");
+}
+
 TEST_CASE("a waiting reader gets no value over that of a matched writer that has ended unseen") {
     CHECK(replayed(R"(
         topic depth=1

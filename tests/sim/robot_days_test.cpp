@@ -197,6 +197,7 @@ TEST_CASE("robot days: rare situations of crash cover beyond the usual seeds", "
         {"a first frame is late on a slow link, and a tool then replaces it", 142270987},
         {"a confined subscriber starts just before a publisher of two messages crashes", 251418192},
         {"a frame is published anew while the old message crosses the link", 165413097},
+        {"a remote broadcaster's lease expires after a restart of the daemon", 400842698},
     }));
     INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);
     const Plan plan = generate_day_with_launches(seed);
@@ -273,6 +274,7 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"an outage outlasts the lease of only the publisher with the newest map", 314529219},
         {"a VOLATILE subscriber starts while its sibling's first history crosses the link",
          212096797},
+        {"a subscriber waits for a crashed publisher, while its new sibling is served", 400845120},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

@@ -161,6 +161,8 @@ void SourceTable::on_stayed(const Guid& source) {
 }
 
 void SourceTable::remove_writer(ServedGroup& group, const Guid& writer, MonoTime now) {
+    if (const auto life = lives_.find(group.writers.at(writer).source); life != lives_.end())
+        life->second.removed = now;
     release_writer(group, writer);
     if (group.writers.empty()) group.unpublished_since = now;
 }

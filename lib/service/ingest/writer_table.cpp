@@ -804,9 +804,11 @@ void WriterTable::retire_covered(const GuidPrefix& absent, Now now) {
 // Otherwise the next run would take these writers for ones that have ended during its downtime.
 void WriterTable::retire_expired(const GuidPrefix& lost, Now now) {
     for (const Guid& source : sources_.sources_of(lost)) {
+        // Crash cover learns of a local publisher's end from its launch; see retire_covered().
+        const bool is_remote = !sources_.of(source).location.is_on_this_machine();
         const std::string topic = sources_.life_of(source).topic;
         for (ServedGroup* group : context_.groups.of_topic(topic)) {
-            if (!group->policy.is_cover()) retire_returning(*group, source, now);
+            if (!group->policy.is_cover() || is_remote) retire_returning(*group, source, now);
         }
     }
 }

@@ -91,7 +91,11 @@ void add_missed(const ReaderScope& scope,
     const MonoTime settled = after(noticed.mono, Timing::periodic_repair);
     const Arrival rank =
         scope.now < settled ? store::max_arrival : scope.progress.arrival_at(settled) + 1;
-    values.push_back({last, {rank, to_timestamp(noticed.wall), WriterClock::local}});
+    // A timestamp just after the notice is within the clocks' tolerance, but the missed sample was
+    // written some time before that notice.
+    const Timestamp written = to_timestamp(noticed.wall);
+    const Overtaken by_later{written, to_timestamp(noticed.wall + 2 * clock_tolerance)};
+    values.push_back({last, {rank, written, WriterClock::local, by_later}});
 }
 
 class DurabilityDecider final : public Decider {

@@ -4,6 +4,7 @@
 #include "base/invariant.hpp"
 #include "base/text.hpp"
 #include "discovery/client_marks.hpp"
+#include "discovery/peer_facts.hpp"
 #include "service/replay/shared_position.hpp"
 
 #include <fmt/format.h>
@@ -153,10 +154,21 @@ void Delivery::add_reader(LateReader added, Now now) {
         actions_.emplace_back(action::ExpectSingleReader{});
     await_link(reader, now.mono);
     begin_waiting(reader, now.mono);
+    if (reader.shares_position()) rejoin_monitoring(now.mono);
     if (is_present(reader)) return;
     reader.ticket = context_.next_ticket();
     actions_.emplace_back(store::ListSamples{
         reader.ticket, group_.handle, store::max_arrival, store::max_arrival, 0});
+}
+
+// A reader that still waits for live writers buffers what is sent to a new sibling, and would
+// deliver that much later. So it decides again, together with the sibling.
+void Delivery::rejoin_monitoring(MonoTime now) {
+    for (LateReader* sibling : readers_in(State::monitoring)) {
+        sibling->orphaned = {};
+        enter(*sibling, State::waiting, "another reader of its process has appeared");
+        begin_waiting(*sibling, now);
+    }
 }
 
 // The link to another host may have come up just now, and writers with newer values may be behind

@@ -130,6 +130,7 @@ class Delivery {
     void recognize(LateReader& reader, MonoTime now);
     [[nodiscard]] bool was_never_served(const LateReader& reader) const;
     void recognize_by_other_groups(LateReader& reader) const;
+    void rejoin_monitoring(MonoTime now);
     void await_link(LateReader& reader, MonoTime now) const;
     // For a reader that a dead daemon may have served before this one started; see FormerOwners.
     void await_predecessor(LateReader& reader, MonoTime now) const;

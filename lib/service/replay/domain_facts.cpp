@@ -570,11 +570,15 @@ bool DomainFacts::was_cut_off_with(const PublisherLife& life, const LateReader& 
     if (reader.location.is_local ||
         !discovery::have_same_host(life.publisher.location, reader.location))
         return false;
+    const MonoTime left = from_.reachability.left(reader.location.host);
+    // The link has worked since the reader's creation, and the writer was gone before that.
+    if (reader.has_known_age && life.removed < reader.created && reader.created < left)
+        return false;
     // A writer that had ended long before the outage has written nothing during it.
     const bool has_no_end = life.ended == MonoTime::min() && life.was_live_before_start;
     const MonoTime last_heard =
         has_no_end ? started_ : std::max(life.ended, life.publisher.ended_at);
-    return after(last_heard, Timing::rediscovery) > from_.reachability.left(reader.location.host);
+    return after(last_heard, Timing::rediscovery) > left;
 }
 
 WriterState DomainFacts::writer_state(const ServedGroup& group,

@@ -80,7 +80,8 @@ void add_unheard(const ReaderScope& scope, RoundInput& input) {
     }
     if (!until) return;
     input.reader.left_at = reader.request.left_at;
-    input.reader.has_had_round = reader.was_served_before() && !reader.request.was_never_served;
+    input.reader.has_had_round =
+        reader.entry == LateReader::Entry::stayed && !reader.request.was_never_served;
     input.gaps.was_matched = reader.settling.unheard().has_writer_of_last_run();
     input.gaps.unheard_after = std::max(scope.progress.arrival_at(*until), input.backlog.last);
     const auto& unanswered = reader.settling.unheard().unanswered();

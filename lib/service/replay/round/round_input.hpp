@@ -30,7 +30,7 @@ struct ReaderHistory {
     Arrival left_at{store::max_arrival};
     // The reader still waits for its first round, and has met no writer that has ended unseen.
     bool has_only_first_history{false};
-    bool has_had_round{false};  // before this match, as in the daemon's last run
+    bool has_had_round{false};  // in the daemon's last run
     // The reader may have samples from their writers, another group or an earlier round.
     bool has_other_input{false};
     std::map<Guid, Receipt> receipts{};  // by source
