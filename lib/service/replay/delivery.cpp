@@ -241,6 +241,9 @@ void Delivery::recognize_by_other_groups(LateReader& reader) const {
                    reader.appeared > after(group->opened, Timing::periodic_repair)) {
             // The last run had no time to notice an outage that has outlasted the restart.
             reader.was_cut_off = true;
+            if (!known->awaits_first_round())
+                reader.request.left_at =
+                    std::min(reader.request.left_at, progress_.arrival_at(group->opened));
         }
     }
 }

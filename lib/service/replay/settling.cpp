@@ -78,6 +78,8 @@ void Settling::start(const ReaderScope& scope, const GuidPrefix& process) {
     const LateReader& reader = scope.reader;
     end_round();  // of another group, from which this object may be a copy
     reached_ = scope.progress.arrival_at(scope.now);
+    if (reader.is_just_found && reader.created_before != MonoTime::min())
+        restore_unstored_groups(scope, process);
     for (const ServedGroup* group : scope.competing_groups()) {
         const Covered* const record =
             scope.progress.find({group->replay.guid.entity, process}, reader.data.guid);
@@ -99,6 +101,26 @@ void Settling::start(const ReaderScope& scope, const GuidPrefix& process) {
     }
 }
 
+// A group without samples is not stored, so only the reader's record with that group names its
+// writers.
+void Settling::restore_unstored_groups(const ReaderScope& scope, const GuidPrefix& process) {
+    std::vector<EntityId> others = scope.progress.writers_of(process);
+    for (const ServedGroup* group : scope.competing_groups())
+        std::erase(others, group->replay.guid.entity);
+    for (const EntityId other : others) {
+        if (const Covered* const record =
+                scope.progress.find({other, process}, scope.reader.data.guid))
+            restore_empty_writers(scope, *record);
+    }
+}
+
+void Settling::restore_empty_writers(const ReaderScope& scope, const Covered& known) {
+    for (const auto& [writer, after] : known.unconfirmed) {
+        if (known.is_there() && writer.entity.is_writer() && !has_written(scope, writer))
+            unheard_.suspect_from_last_run(writer);
+    }
+}
+
 void Settling::restore_order(const ReaderScope& scope, const Covered& known) {
     Reordering& order = doubts_.order;
     if (known.unordered_after) {
@@ -108,10 +130,7 @@ void Settling::restore_order(const ReaderScope& scope, const Covered& known) {
         order.unknown_after = std::min(order.unknown_after, *known.unordered_after);
     }
     was_served_earlier_ = was_served_earlier_ || (known.is_there() && !known.acknowledged.empty());
-    for (const auto& [writer, after] : known.unconfirmed) {
-        if (known.is_there() && writer.entity.is_writer() && !has_written(scope, writer))
-            unheard_.suspect_from_last_run(writer);
-    }
+    restore_empty_writers(scope, known);
     for (const Guid& writer : known.cut_off_writers)
         unheard_.suspect(writer);
     unheard_.on_outage(scope.reader.appeared);

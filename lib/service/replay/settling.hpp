@@ -141,6 +141,8 @@ class Settling {
     // Null: the writer does not match the reader.
     [[nodiscard]] Pair* pair_with(const ReaderScope& scope, const SourceWriter& writer);
     [[nodiscard]] std::vector<Guid> empty_writers(const ReaderScope& scope) const;
+    void restore_unstored_groups(const ReaderScope& scope, const GuidPrefix& process);
+    void restore_empty_writers(const ReaderScope& scope, const Covered& known);
     void restore_order(const ReaderScope& scope, const Covered& known);
     void restore(const ReaderScope& scope,
                  const ServedGroup& group,
