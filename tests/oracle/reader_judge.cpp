@@ -696,6 +696,22 @@ class ReaderJudge {
         return false;
     }
 
+    // An outage has expired the writer's lease at a Cyclone DDS reader, but not the reverse. The
+    // reader then asks for samples that it has acknowledged before, which Fast DDS never sends
+    // again.
+    [[nodiscard]] bool is_stalled_by_writer(std::size_t operation) const {
+        const Writer& writer = model_.writer_of(operation);
+        const auto is_about_a_lease = [&](const Period& down) {
+            const Time length = down.to - down.from;
+            return record_.started < down.from && down.from < model_.written(operation) &&
+                   shortest_lease < length && length < whole_lease;
+        };
+        return writer.vendor == Vendor::fast_dds && reader_.vendor == Vendor::cyclone &&
+               writer.is_remote != reader_.is_remote && is_addressed(operation) &&
+               model_.record_of_writer(operation).life.to == never &&
+               std::ranges::any_of(model_.outcome.link_down, is_about_a_lease);
+    }
+
     // Whether the link to the reader failed before the write, and stayed down for the daemon to
     // see.
     [[nodiscard]] bool is_lost_in_visible_outage(std::size_t operation) const {
@@ -774,7 +790,7 @@ class ReaderJudge {
         if (may_seem_out_of_reach(operation)) return Cause::seemed_confined;
         const bool is_lost =
             is_addressed(operation) && !model_.outcome.operations[operation].is_held;
-        if ((is_lost && !is_lost_in_visible_outage(operation)) ||
+        if ((is_lost && !is_lost_in_visible_outage(operation)) || is_stalled_by_writer(operation) ||
             is_in_unseen_outage(model_.writer_of(operation), model_.written(operation)))
             return Cause::lost_by_writer;
         // Cyclone DDS gives such a reader no history from a writer that its process already knows.

@@ -275,6 +275,8 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"a VOLATILE subscriber starts while its sibling's first history crosses the link",
          212096797},
         {"a subscriber waits for a crashed publisher, while its new sibling is served", 400845120},
+        {"a subscriber's first round waits until a new sibling's, which has older values",
+         253016988},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

@@ -113,7 +113,7 @@ void add_writers(const ReaderScope& scope, const ServedGroup& group, RoundInput&
         // Another daemon may have served the reader, in this one's place or before its start.
         const bool may_be_served =
             reader.left_to != unknown_prefix || reader.created_before != MonoTime::min();
-        if (may_be_served && input.rule.drops_older()) {
+        if ((may_be_served || reader.request.reaches_older_sibling) && input.rule.drops_older()) {
             state.heard_after = 0;
             input.reader.has_other_input = true;
         }

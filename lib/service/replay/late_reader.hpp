@@ -49,7 +49,8 @@ struct LateReader {
         std::vector<OrderedValue> missed_at_siblings{};  // StoreGaps::missed; see is_reached()
         MonoTime unheard_at_siblings{MonoTime::min()};   // their UnheardWriters::link_returned()
         Arrival left_at{store::max_arrival};
-        bool was_never_served{false};  // by its record from the daemon's last run
+        bool reaches_older_sibling{false};  // which may have newer values from their writers
+        bool was_never_served{false};       // by its record from the daemon's last run
         std::map<Guid, Arrival> released{};
     };
 
