@@ -199,7 +199,7 @@ bool Model::may_be_lost_waiting(std::size_t operation) const {
         const bool is_cut_off = is_behind_link(writer_of(earlier)) &&
                                 any_overlaps(outcome.link_down, {first.to, first.to});
         if (written(earlier) < first.from &&
-            (record_of_writer(earlier).life.to < first.to || is_cut_off) &&
+            (record_of_writer(earlier).life.to < first.to + time_in_flight || is_cut_off) &&
             !is_gone(scenario.operations[earlier].writer, first.from))
             return true;
     }

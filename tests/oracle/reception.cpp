@@ -103,10 +103,10 @@ Time notice_deadline(const Model& model, std::size_t operation) {
 Time held_until(const Model& model, std::size_t operation) {
     const std::vector<Operation>& all = model.scenario.operations;
     const int depth = model.writer_of(operation).depth;
+    const std::set<std::size_t> holders = model.holders_of(operation);
     int newer = 0;
     for (std::size_t later = operation; later < all.size(); ++later) {
-        if (all[later].writer != all[operation].writer || all[later].key != all[operation].key)
-            continue;
+        if (!holders.contains(all[later].writer) || all[later].key != all[operation].key) continue;
         if (all[later].change == Change::unregister || (depth != keep_all && newer++ == depth))
             return model.written(later);
     }

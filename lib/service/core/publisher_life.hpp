@@ -15,6 +15,7 @@ struct PublisherLife {
     MonoTime appeared{MonoTime::min()};     // min(): before this run
     MonoTime ended{MonoTime::min()};        // when it was last heard; min(): no end in this run
     MonoTime removed{MonoTime::max()};      // when the daemon learned of that end
+    bool has_ended_unheard{false};          // see EndedWriter::is_unheard
     std::optional<MonoTime> first_write{};  // in this run
     // With a persistence GUID: the endpoint that was live before the start, until it is found
     // again.

@@ -212,6 +212,10 @@ void SourceTable::probe(const Guid& source) {
     if (life_of(source).probe_order == 0) lives_.at(source).probe_order = ++last_order_;
 }
 
+void SourceTable::on_last_samples(const Guid& source, bool are_unheard) {
+    if (contains(source)) lives_.at(source).has_ended_unheard = are_unheard;
+}
+
 void SourceTable::on_probed(const Guid& source, MonoTime now) {
     if (life_of(source).probe_order != 0)
         lives_.at(source).probed = std::min(life_of(source).probed, now);

@@ -83,6 +83,8 @@ class SourceTable {
     void on_answered(const ServedGroup& group, const Guid& source, MonoTime now);
     // False: the source has no row, or its end was known.
     bool on_end(ServedGroup& group, const Guid& source, Publisher::End end, MonoTime last_heard);
+    // After an end: whether the source may have written samples of which the daemon knows nothing.
+    void on_last_samples(const Guid& source, bool are_unheard);
     // After on_end(): the evidence was a closed port, so discovery still lists the writer.
     void on_port_closed(const Guid& source);
     // A participant that was last heard before `until` may have said a goodbye that went unheard.

@@ -621,6 +621,7 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
     } else {
         sources_.on_run_ended(ended.source, last_heard);
     }
+    sources_.on_last_samples(ended.source, ended.is_unheard);
     if (ended.disposes_after) sources_.on_autodisposed(ended.source, *ended.disposes_after);
     for (const Guid& one : sources)
         retire(*group, one, now, one == ended.source ? &ended : nullptr);

@@ -178,9 +178,11 @@ void Delivery::await_link(LateReader& reader, MonoTime now) const {
     const bool is_found_late = reader.is_found_late() && now > group_.opened;
     const bool is_latched = group_.meta.key.durability <= DurabilityKind::transient_local;
     const bool is_cover = group_.policy.is_cover();
+    const bool follows_outage = now < reader.link_settles;  // as another group has seen
     if (reader.was_cut_off || ((is_found_late || is_cover || reader.is_on_returned_host) &&
                                !reader.location.is_on_this_machine()))
         reader.link_settles = after(now, Timing::periodic_repair);
+    if (follows_outage) return;
     if (is_cover ? reader.entry != LateReader::Entry::returned
                  : !reader.was_cut_off && (is_latched || !is_found_late))
         reader.host_poll = LateReader::HostPoll::possible;

@@ -547,7 +547,10 @@ bool DomainFacts::may_have_met_unseen(const Guid& source, const LateReader& read
     const PublisherLife& life = from_.publishers.life_of(source);
     const bool has_ended_earlier = has_ended_in_earlier_run(life);
     if (has_ended_earlier && !reader.settling.may_be_unsettled(source)) return false;
-    if (life.was_live_before_start && life.ended == MonoTime::min() &&
+    // No pair has seen the end of a writer that left before the daemon had found the reader again.
+    const bool is_unseen = life.ended == MonoTime::min() ||
+                           (life.has_ended_unheard && life.removed <= reader.appeared);
+    if (life.was_live_before_start && is_unseen &&
         ((reader.precedes_daemon && !life.publisher.is_of_earlier_boot) ||
          reader.was_served_before() || reader.settling.has_record()))
         return true;

@@ -120,8 +120,11 @@ void Replay::match(const discovery::EndpointData& reader, const ServedGroup* ope
         // What the other groups have sent can follow the new group's values.
         for (const DeliveryTable::Match& one : deliveries_.of_reader(reader.guid)) {
             const LateReader& known = deliveries_.find(one.key)->readers().at(reader.guid);
-            if (group == opened && late.wants_history() && known.wants_history())
-                late.settling = known.settling;
+            if (group != opened || !late.wants_history() || !known.wants_history()) continue;
+            late.settling = known.settling;
+            // The writers behind a link that has just returned concern the new group too.
+            if (known.host_poll == LateReader::HostPoll::none)
+                late.link_settles = std::max(late.link_settles, known.link_settles);
         }
         rtps::ReplayReaderTraits traits;
         traits.reliable = reader.qos.reliability == ReliabilityKind::reliable;
