@@ -55,10 +55,8 @@ void DomainService::settle_publishers(Now now) {
     // While the store takes no more, a successor's samples have not been submitted.
     if (context_.store_blocked) return;
     const SourceTable::Changes changes = publishers_->settle();
-    for (const Guid& writer : changes.probes) {
-        participants_[Side::ingest]->probe_writer(writer, now.mono);
-        publishers_->sources().on_probed(writer, now.mono);
-    }
+    for (const Guid& writer : changes.probes)
+        probe_writer(writer, now.mono);
     for (const std::string& topic : changes.topics) {
         launches_->on_publishers_changed(topic, now.mono);
         replay_->on_publishers_changed(topic, now);
@@ -71,7 +69,12 @@ void DomainService::set_fleet_topics(const FleetTopics& topics) {
 
 void DomainService::send_probes(Now now) {
     for (const Guid& writer : replay_->take_probes())
-        participants_[Side::ingest]->probe_writer(writer, now.mono);
+        probe_writer(writer, now.mono);
+}
+
+void DomainService::probe_writer(const Guid& writer, MonoTime now) {
+    participants_[Side::ingest]->probe_writer(writer, now);
+    publishers_->sources().on_probed(writer, now);
 }
 
 void DomainService::complete(store::Completion completion, Now now) {

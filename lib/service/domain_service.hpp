@@ -162,6 +162,7 @@ class DomainService {
     void on_purged(const store::GroupPurged& purged);
     void on_won(const store::SamplesWon& won, Now now);
     void send_probes(Now now);
+    void probe_writer(const Guid& writer, MonoTime now);
     void take_copies(Now now);
     void tick_requests(Now now);
 

@@ -277,6 +277,8 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"a subscriber waits for a crashed publisher, while its new sibling is served", 400845120},
         {"a subscriber's first round waits until a new sibling's, which has older values",
          253016988},
+        {"the link returns just after the lease of the newest map's publisher has expired",
+         398818560},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

@@ -35,8 +35,8 @@ struct PublisherLife {
     std::uint64_t answer_order{0};  // only on a kept map
     // Likewise for the first probe that it has not answered. 0: it has answered all, or has exited.
     std::uint64_t probe_order{0};
-    MonoTime probed{MonoTime::max()};  // when that probe was sent
-    // When a remote publisher last answered such a probe only after an outage. min(): never.
+    MonoTime probed{MonoTime::max()};  // when the first unanswered probe of any kind was sent
+    // When a remote publisher last answered a probe only after an outage. min(): never.
     MonoTime returned{MonoTime::min()};
 };
 

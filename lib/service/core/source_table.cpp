@@ -217,18 +217,21 @@ void SourceTable::on_last_samples(const Guid& source, bool are_unheard) {
 }
 
 void SourceTable::on_probed(const Guid& source, MonoTime now) {
-    if (life_of(source).probe_order != 0)
-        lives_.at(source).probed = std::min(life_of(source).probed, now);
+    if (contains(source)) lives_.at(source).probed = std::min(life_of(source).probed, now);
 }
 
-void SourceTable::on_answered(const ServedGroup& group, const Guid& source, MonoTime now) {
-    if (!invariant(of(source).is_live(), "a source that answers is live")) return;
+void SourceTable::on_heard(const Guid& source, MonoTime now) {
+    if (!contains(source)) return;
     PublisherLife& life = lives_.at(source);
-    life.answer_order = ++last_order_;
-    life.probe_order = 0;
     if (now > after(std::exchange(life.probed, MonoTime::max()), Timing::unreachable) &&
         !life.publisher.location.is_on_this_machine())
         life.returned = now;
+}
+
+void SourceTable::on_answered(const ServedGroup& group, const Guid& source) {
+    if (!invariant(of(source).is_live(), "a source that answers is live")) return;
+    lives_.at(source).answer_order = ++last_order_;
+    lives_.at(source).probe_order = 0;
     changes_.topics.insert(group.meta.key.topic);
 }
 

@@ -78,9 +78,11 @@ class SourceTable {
     void on_alive(const ServedGroup& group, const SourceWriter& writer, const Publisher& seen);
     // Requests a probe, and sets PublisherLife::probe_order.
     void probe(const Guid& source);
+    // A probe of any kind, and its answer; see PublisherLife::returned.
     void on_probed(const Guid& source, MonoTime now);
+    void on_heard(const Guid& source, MonoTime now);
     // Sets PublisherLife::answer_order. The source is live.
-    void on_answered(const ServedGroup& group, const Guid& source, MonoTime now);
+    void on_answered(const ServedGroup& group, const Guid& source);
     // False: the source has no row, or its end was known.
     bool on_end(ServedGroup& group, const Guid& source, Publisher::End end, MonoTime last_heard);
     // After an end: whether the source may have written samples of which the daemon knows nothing.

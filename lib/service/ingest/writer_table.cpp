@@ -526,7 +526,8 @@ void WriterTable::on_answered(const Guid& writer, MonoTime now) {
     const SourceWriter& source = group->writers.at(writer);
     if (sources_.is_silent(*group, source))
         parts_.publishers.on_alive(*group, source, describe(source));
-    parts_.publishers.on_answered(*group, source.source, now);
+    sources_.on_heard(source.source, now);
+    parts_.publishers.on_answered(*group, source.source);
 }
 
 void WriterTable::on_described(const Guid& writer) {

@@ -13,8 +13,8 @@ bool can_stand_in(const PublisherLife& later, const Publisher& old) {
     if (old.location.is_on_this_machine()) return reaches_readers_of(next, old);
     // If only the link was down, `old` returns and does not send its map to the daemon again.
     if (old.end != Publisher::End::exit && !old.is_of_earlier_boot)
-        return reaches_readers_of(next, old) &&
-               std::max(later.ended, later.returned) == MonoTime::min();
+        return reaches_readers_of(next, old) && later.ended == MonoTime::min() &&
+               later.returned <= old.ended_at;
     return reaches_readers_of(next, old) || (next.location.is_local && !next.location.is_confined &&
                                              next.location.scope == old.location.scope);
 }

@@ -60,8 +60,8 @@ void Publishers::on_sample(ServedGroup& group,
     if (may_have_frames) frames_.on_sample(group, source, order, payload);
 }
 
-void Publishers::on_answered(const ServedGroup& group, const Guid& source, MonoTime now) {
-    succession_.on_answered(group, source, now);
+void Publishers::on_answered(const ServedGroup& group, const Guid& source) {
+    succession_.on_answered(group, source);
     // Late subscribers got a broadcaster's frames also after a tool had published others.
     if (has_frames(group)) cover_ends_.on_current(source);
 }

@@ -24,7 +24,7 @@ class Publishers {
                         const Publisher& seen,
                         MonoTime now);
     void on_sample(ServedGroup& group, const SampleMeta& meta, ByteView payload, bool is_copy);
-    void on_answered(const ServedGroup& group, const Guid& source, MonoTime now);
+    void on_answered(const ServedGroup& group, const Guid& source);
     void on_end(ServedGroup& group, const Guid& source, Publisher::End end, MonoTime last_heard);
 
     // Applies succession to the changed topics, and returns the changes since the last call. The

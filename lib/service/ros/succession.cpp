@@ -34,12 +34,12 @@ void Succession::look_for_successor(const std::string& topic, const Guid& source
     sources_.changes().topics.insert(topic);
 }
 
-void Succession::on_answered(const ServedGroup& group, const Guid& source, MonoTime now) {
+void Succession::on_answered(const ServedGroup& group, const Guid& source) {
     if (!is_kept_map(group)) return;
     const PublisherLife& life = sources_.life_of(source);
     if ((life.publisher.is_live() && life.probe_order != 0) ||
         must_prove_life(life, sources_.lives_on(group.meta.key)))
-        sources_.on_answered(group, source, now);
+        sources_.on_answered(group, source);
 }
 
 void Succession::settle(ServedGroup& group) {

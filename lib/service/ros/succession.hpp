@@ -28,7 +28,7 @@ class Succession {
     // The next settle() compares the source with all publishers of the topic.
     void look_for_successor(const std::string& topic, const Guid& source);
     // The source has answered a probe, and so has outlived the sources that ended before.
-    void on_answered(const ServedGroup& group, const Guid& source, MonoTime now);
+    void on_answered(const ServedGroup& group, const Guid& source);
     // The successors' samples must have been submitted to the store.
     void settle(ServedGroup& group);
 

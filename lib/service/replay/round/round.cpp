@@ -58,7 +58,7 @@ void Round::count_stored(const store::ListedSample& sample, bool is_own) {
         other_copies_[{source, sample.id.number, sample.source_timestamp}] = sample.arrival;
     note_known(source);
     if (precedes_restart(sample)) return;
-    if (const auto held = held_.find(source); is_own && held != held_.end())
+    if (const auto held = held_.find(source); (is_own || has_moved) && held != held_.end())
         held->second.note(sample.instance, sample.id.number);
     const WriterShare* const share = input_.share(source);
     if (share != nullptr && share->held.contains(sample.id.number) && !has_moved)
