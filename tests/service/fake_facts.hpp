@@ -50,6 +50,7 @@ struct Facts : DeliveryFacts {
                                        MonoTime) const override {
         return {};
     }
+    MonoTime link_returned() const override { return MonoTime::min(); }
     MonoTime returning_until(const ServedGroup&) const override { return MonoTime::min(); }
     MonoTime last_newcomer(const LateReader&) const override { return MonoTime::min(); }
     bool expects_writers(const LateReader&, MonoTime) const override { return false; }

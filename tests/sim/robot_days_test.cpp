@@ -198,6 +198,7 @@ TEST_CASE("robot days: rare situations of crash cover beyond the usual seeds", "
         {"a confined subscriber starts just before a publisher of two messages crashes", 251418192},
         {"a frame is published anew while the old message crosses the link", 165413097},
         {"a remote broadcaster's lease expires after a restart of the daemon", 400842698},
+        {"a subscriber finds a live publisher behind a returned link before the daemon", 195865142},
     }));
     INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);
     const Plan plan = generate_day_with_launches(seed);
@@ -279,6 +280,7 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
          253016988},
         {"the link returns just after the lease of the newest map's publisher has expired",
          398818560},
+        {"a VOLATILE sibling prevents the repeat of a frame that the daemon finds late", 195866207},
     };
     for (const auto& [situation, seed] : seeds) {
         INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);

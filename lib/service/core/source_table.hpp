@@ -72,6 +72,9 @@ class SourceTable {
     // The group no longer records this writer, or any of its writers. They have not ended.
     void release_writer(ServedGroup& group, const Guid& writer);
     void release_writers(ServedGroup& group);
+    // A writer on another host was found long after its creation, so a link may have just returned.
+    void on_late_discovery(MonoTime now) { late_discovery_ = now; }
+    [[nodiscard]] MonoTime late_discovery() const { return late_discovery_; }
     // False: the source was not returning to the group.
     bool stop_awaiting(ServedGroup& group, const Guid& source);
     // The writer was discovered, or has answered. `seen` has its location and names.
@@ -245,6 +248,7 @@ class SourceTable {
     std::deque<Guid> synchronized_;
     Changes changes_;
     MonoTime deaf_until_{MonoTime::min()};
+    MonoTime late_discovery_{MonoTime::min()};
     std::uint64_t last_received_{0};  // the greatest WriteOrder::received
     std::uint64_t last_order_{0};     // see PublisherLife::end_order
 };

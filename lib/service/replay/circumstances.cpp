@@ -169,6 +169,12 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
     const bool keeps_last = reader.rule.kind != OrderingRule::Kind::log && !reader.is_daemon();
     if (keeps_last && !wants_newest(group, reader) && order.sent.empty())
         result.new_writers_until = announcements_until(scope);
+    // A reader may find a live publisher behind a returning link before the daemon does.
+    if (may_be_outdated && group.policy.is_cover() && !is_resend && !reader.location.is_confined)
+        result.returning_until =
+            std::max(result.returning_until,
+                     after(std::min(scope.facts.link_returned(), reader.waiting_since),
+                           Timing::periodic_repair));
     const bool ends_with_newest = keeps_last && (is_resend || reader.was_cut_off);
     if ((sends_value || ends_with_newest) && order.sent.empty())
         result.returning_until = std::max(result.returning_until, link_until(scope));

@@ -62,6 +62,8 @@ class DeliveryFacts {
                                                              MonoTime since) const = 0;
     // After a start, until when live writers of the group may be undiscovered.
     [[nodiscard]] virtual MonoTime returning_until(const ServedGroup& group) const = 0;
+    // When a link to another host seems to have returned last. min(): none has.
+    [[nodiscard]] virtual MonoTime link_returned() const = 0;
     // When the daemon last discovered a participant other than the reader's.
     [[nodiscard]] virtual MonoTime last_newcomer(const LateReader& reader) const = 0;
     // Whether such a participant, discovered after `since`, may have writers that are unknown.

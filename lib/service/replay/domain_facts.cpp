@@ -507,6 +507,12 @@ MonoTime DomainFacts::returning_until(const ServedGroup& group) const {
     return group.returning.empty() ? std::max(until, group.undecided_until) : until;
 }
 
+// After the daemon's start, all writers are found late.
+MonoTime DomainFacts::link_returned() const {
+    const MonoTime found = from_.publishers.late_discovery();
+    return found > after(started_, Timing::periodic_repair) ? found : MonoTime::min();
+}
+
 MonoTime DomainFacts::last_newcomer(const LateReader& reader) const {
     MonoTime found = from_.writers.participants().last_local_search();
     for (const auto& [prefix, remote] : from_.writers.participants().participants()) {

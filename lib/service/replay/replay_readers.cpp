@@ -90,6 +90,18 @@ void Replay::retry_refused(Now now) {
     }
 }
 
+// What the other groups have sent can follow a new group's values, and so can the values of the
+// writers behind a link that has just returned.
+void Replay::inherit_from_other_groups(LateReader& late) {
+    for (const DeliveryTable::Match& one : deliveries_.of_reader(late.data.guid)) {
+        const LateReader& known = deliveries_.find(one.key)->readers().at(late.data.guid);
+        if (!known.wants_history()) continue;
+        late.settling = known.settling;
+        if (known.host_poll == LateReader::HostPoll::none)
+            late.link_settles = std::max(late.link_settles, known.link_settles);
+    }
+}
+
 void Replay::match(const discovery::EndpointData& reader, const ServedGroup* opened, Now now) {
     // The writers of a buffer channel now reach the subscriber that this reader belongs to.
     if (parent_topic(reader.topic) != reader.topic) {
@@ -117,15 +129,7 @@ void Replay::match(const discovery::EndpointData& reader, const ServedGroup* ope
         late.is_just_found = is_just_found;
         if (group == opened && group->origin == ServedGroup::Origin::writer)
             late.entry = LateReader::Entry::before_writers;
-        // What the other groups have sent can follow the new group's values.
-        for (const DeliveryTable::Match& one : deliveries_.of_reader(reader.guid)) {
-            const LateReader& known = deliveries_.find(one.key)->readers().at(reader.guid);
-            if (group != opened || !late.wants_history() || !known.wants_history()) continue;
-            late.settling = known.settling;
-            // The writers behind a link that has just returned concern the new group too.
-            if (known.host_poll == LateReader::HostPoll::none)
-                late.link_settles = std::max(late.link_settles, known.link_settles);
-        }
+        if (group == opened && late.wants_history()) inherit_from_other_groups(late);
         rtps::ReplayReaderTraits traits;
         traits.reliable = reader.qos.reliability == ReliabilityKind::reliable;
         traits.shares_position = late.shares_position();

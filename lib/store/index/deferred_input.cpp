@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <set>
 #include <utility>
 
 namespace durability::store {
@@ -18,18 +19,20 @@ struct TimedInput {
 // A sample from an unverified clock has the time of its reception. It still precedes the samples
 // that were both received and written after it.
 void keep_undisputed_order(std::vector<TimedInput>& inputs) {
-    WallTime earliest = WallTime::max();  // of the later samples
-    std::map<Guid, WallTime> next_of;     // by transport writer
+    std::set<WallTime> later;          // the times of the samples that were received later
+    std::map<Guid, WallTime> next_of;  // by transport writer
     for (auto input = inputs.rbegin(); input != inputs.rend(); ++input) {
         if (input->gone != nullptr) continue;
         const AppendBatch::Entry& entry = input->entries.back();
         const bool is_sample = entry.kind != AppendBatch::Kind::mark;
         const Timestamp written = entry.meta.source_timestamp;
-        if (is_sample && written.valid() && to_wall_time(written) <= earliest)
-            input->published = std::min(input->published, earliest);
+        if (is_sample && written.valid()) {
+            if (const auto first = later.lower_bound(to_wall_time(written)); first != later.end())
+                input->published = std::min(input->published, *first);
+        }
         WallTime& next = next_of.try_emplace(entry.transport_writer, WallTime::max()).first->second;
         next = input->published = std::min(input->published, next);
-        if (is_sample) earliest = std::min(earliest, input->published);
+        if (is_sample) later.insert(input->published);
     }
 }
 

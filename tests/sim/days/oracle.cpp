@@ -188,8 +188,10 @@ class DayRules {
                 if (has_outlived(extra, value)) continue;
                 if (is_unverified(extra, value)) return Fault::unverified_order;
                 if (are_concurrent(part.value, value)) return Fault::concurrent;
-                return could_see(extra.daemon.value_or(0), value, end) ? Fault::stale_end
-                                                                       : Fault::unseen_end;
+                const Duration last_chance =
+                    has_volatile_sibling(subscriber, extra.at) ? extra.at : end;
+                return could_see(extra.daemon.value_or(0), value, last_chance) ? Fault::stale_end
+                                                                               : Fault::unseen_end;
             }
         }
         return std::nullopt;
@@ -268,6 +270,15 @@ class DayRules {
                    other.qos.is_latched &&
                    (other.life.overlaps(publisher.life) || was_cut_off(other));
         });
+    }
+
+    // A repeat would reach that subscriber too, so the daemon cannot correct its own value.
+    [[nodiscard]] bool has_volatile_sibling(const EndpointLife& subscriber, Duration time) const {
+        return subscriber.node.vendor == vendor::eclipse &&
+               std::ranges::any_of(timeline_.subscribers, [&](const EndpointLife& other) {
+                   return other.process == subscriber.process && other.topic == subscriber.topic &&
+                          !other.qos.is_latched && other.life.overlaps({time, time});
+               });
     }
 
     // The subscribers of a Cyclone DDS process get a sample together, so one joins another's wait.
