@@ -407,6 +407,9 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
         Covered& progress = progress_.of(key_, reader.data.guid);
         progress.miss_only(progress.missing.without(judged));
     }
+    // The next run must know that the missing samples were left to live writers.
+    if (next == State::monitoring && decider_for(group_, reader).has_windows())
+        progress_.save(key_);
     enter(reader, next, summary_of(decision));
 }
 

@@ -188,10 +188,7 @@ class DayRules {
                 if (has_outlived(extra, value)) continue;
                 if (is_unverified(extra, value)) return Fault::unverified_order;
                 if (are_concurrent(part.value, value)) return Fault::concurrent;
-                const Duration last_chance =
-                    has_volatile_sibling(subscriber, extra.at) ? extra.at : end;
-                return could_see(extra.daemon.value_or(0), value, last_chance) ? Fault::stale_end
-                                                                               : Fault::unseen_end;
+                return why_stale(subscriber, extra, value, end);
             }
         }
         return std::nullopt;
@@ -270,6 +267,15 @@ class DayRules {
                    other.qos.is_latched &&
                    (other.life.overlaps(publisher.life) || was_cut_off(other));
         });
+    }
+
+    [[nodiscard]] Fault why_stale(const EndpointLife& subscriber,
+                                  const Reception& extra,
+                                  std::uint32_t newer,
+                                  Duration end) const {
+        const Duration last_chance = has_volatile_sibling(subscriber, extra.at) ? extra.at : end;
+        return could_see(extra.daemon.value_or(0), newer, last_chance) ? Fault::stale_end
+                                                                       : Fault::unseen_end;
     }
 
     // A repeat would reach that subscriber too, so the daemon cannot correct its own value.

@@ -18,10 +18,13 @@ bool may_overwrite_unstored(const store::ListedSample& sample, const Round& roun
     // A stored value of a writer beside the reader is such a proof, and a known match comes close.
     const bool is_new =
         round.is_doubted(sample) ? reader.has_only_first_history : reader.misses(sample);
-    // An earlier round has delivered the history up to this dispose, and has deferred it.
-    const bool is_deferred = reader.has_had_round && sample.lifecycle != Lifecycle::data &&
-                             round.is_value(sample) && !round.has_chosen(sample);
-    const bool is_first_history = is_new && !is_deferred && sample.arrival <= reader.left_at &&
+    // The last run has left the sample to a writer that has ended unseen since, or has delivered
+    // the history up to this deferred dispose.
+    const bool is_lone_dispose =
+        sample.lifecycle != Lifecycle::data && round.is_value(sample) && !round.has_chosen(sample);
+    const bool was_left =
+        reader.has_had_round && (round.writer(sample.id.writer).ended_unseen || is_lone_dispose);
+    const bool is_first_history = is_new && !was_left && sample.arrival <= reader.left_at &&
                                   !round.input().gaps.was_matched &&
                                   !round.writer(sample.id.writer).was_beside_reader &&
                                   (round.input().gaps.unheard_after == 0 ||
