@@ -108,7 +108,7 @@ struct Publisher {
     // Of a persistence GUID: the writer whose samples were last taken under it.
     Guid endpoint{};
     CoverEnd cover_end{CoverEnd::none};
-    MonoTime ended_at{MonoTime::min()};        // for display, within one boot; min(): not known
+    MonoTime ended_at{MonoTime::min()};        // within one boot; min(): not known
     std::set<std::string> inherited_frames{};  // of a predecessor, and never published by this one
     // A put on this host had the same samples, so they count as its own.
     bool is_imported{false};

@@ -14,8 +14,6 @@ struct PublisherLife {
     Publisher publisher;
     MonoTime appeared{MonoTime::min()};     // min(): before this run
     MonoTime ended{MonoTime::min()};        // when it was last heard; min(): no end in this run
-    MonoTime removed{MonoTime::max()};      // when the daemon learned of that end
-    bool has_ended_unheard{false};          // see EndedWriter::is_unheard
     std::optional<MonoTime> first_write{};  // in this run
     // With a persistence GUID: the endpoint that was live before the start, until it is found
     // again.
@@ -38,6 +36,8 @@ struct PublisherLife {
     MonoTime probed{MonoTime::max()};  // when the first unanswered probe of any kind was sent
     // When a remote publisher last answered a probe only after an outage. min(): never.
     MonoTime returned{MonoTime::min()};
+    MonoTime removed{MonoTime::max()};  // when the daemon last learned of a writer's end
+    bool has_ended_unheard{false};      // see EndedWriter::is_unheard
 };
 
 }  // namespace durability::service
