@@ -160,9 +160,14 @@ void SourceTable::on_stayed(const Guid& source) {
     if (contains(source)) lives_.at(source).absent_endpoint = {};
 }
 
-void SourceTable::remove_writer(ServedGroup& group, const Guid& writer, MonoTime now) {
-    if (const auto life = lives_.find(group.writers.at(writer).source); life != lives_.end())
+void SourceTable::remove_writer(ServedGroup& group,
+                                const Guid& writer,
+                                MonoTime now,
+                                bool is_unheard) {
+    if (const auto life = lives_.find(group.writers.at(writer).source); life != lives_.end()) {
         life->second.removed = now;
+        life->second.has_ended_unheard = is_unheard;
+    }
     release_writer(group, writer);
     if (group.writers.empty()) group.unpublished_since = now;
 }
@@ -210,10 +215,6 @@ void SourceTable::on_alive(const ServedGroup& group,
 void SourceTable::probe(const Guid& source) {
     changes_.probes.push_back(source);
     if (life_of(source).probe_order == 0) lives_.at(source).probe_order = ++last_order_;
-}
-
-void SourceTable::on_last_samples(const Guid& source, bool are_unheard) {
-    if (contains(source)) lives_.at(source).has_ended_unheard = are_unheard;
 }
 
 void SourceTable::on_probed(const Guid& source, MonoTime now) {

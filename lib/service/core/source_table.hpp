@@ -68,7 +68,10 @@ class SourceTable {
     // was there in the daemon's last run, or has that endpoint's database.
     void on_stayed(const Guid& source);
     // Discovery has lost the writer. Its source may live on as another endpoint.
-    void remove_writer(ServedGroup& group, const Guid& writer, MonoTime now);
+    void remove_writer(ServedGroup& group,
+                       const Guid& writer,
+                       MonoTime now,
+                       bool is_unheard = false);
     // The group no longer records this writer, or any of its writers. They have not ended.
     void release_writer(ServedGroup& group, const Guid& writer);
     void release_writers(ServedGroup& group);
@@ -88,8 +91,6 @@ class SourceTable {
     void on_answered(const ServedGroup& group, const Guid& source);
     // False: the source has no row, or its end was known.
     bool on_end(ServedGroup& group, const Guid& source, Publisher::End end, MonoTime last_heard);
-    // After an end: whether the source may have written samples of which the daemon knows nothing.
-    void on_last_samples(const Guid& source, bool are_unheard);
     // After on_end(): the evidence was a closed port, so discovery still lists the writer.
     void on_port_closed(const Guid& source);
     // A participant that was last heard before `until` may have said a goodbye that went unheard.

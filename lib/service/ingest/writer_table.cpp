@@ -618,14 +618,13 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
     std::set<Guid> sources = source.relayed.origins();
     sources.insert(ended.source);
     const bool ends_program = is_last_run(sources_, *group, source);
-    sources_.remove_writer(*group, writer, now.mono);
+    sources_.remove_writer(*group, writer, now.mono, ended.is_unheard);
     parts_.recorder.submit();
     if (ends_program) {
         parts_.publishers.on_end(*group, ended.source, end, last_heard);
     } else {
         sources_.on_run_ended(ended.source, last_heard);
     }
-    sources_.on_last_samples(ended.source, ended.is_unheard);
     if (ended.disposes_after) sources_.on_autodisposed(ended.source, *ended.disposes_after);
     for (const Guid& one : sources)
         retire(*group, one, now, one == ended.source ? &ended : nullptr);

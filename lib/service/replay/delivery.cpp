@@ -154,21 +154,22 @@ void Delivery::add_reader(LateReader added, Now now) {
         actions_.emplace_back(action::ExpectSingleReader{});
     await_link(reader, now.mono);
     begin_waiting(reader, now.mono);
-    if (reader.shares_position()) rejoin_monitoring(now.mono);
+    // A sibling that still waits for live writers buffers what is sent to the new reader, and would
+    // deliver that much later. So the two decide together.
+    if (reader.shares_position()) {
+        for (LateReader* sibling : readers_in(State::monitoring))
+            decide_again(*sibling, "another reader of its process has appeared", now.mono);
+    }
     if (is_present(reader)) return;
     reader.ticket = context_.next_ticket();
     actions_.emplace_back(store::ListSamples{
         reader.ticket, group_.handle, store::max_arrival, store::max_arrival, 0});
 }
 
-// A reader that still waits for live writers buffers what is sent to a new sibling, and would
-// deliver that much later. So it decides again, together with the sibling.
-void Delivery::rejoin_monitoring(MonoTime now) {
-    for (LateReader* sibling : readers_in(State::monitoring)) {
-        sibling->orphaned = {};
-        enter(*sibling, State::waiting, "another reader of its process has appeared");
-        begin_waiting(*sibling, now);
-    }
+void Delivery::decide_again(LateReader& reader, std::string_view reason, MonoTime now) {
+    reader.orphaned = {};
+    enter(reader, State::waiting, reason);
+    begin_waiting(reader, now);
 }
 
 // The link to another host may have come up just now, and writers with newer values may be behind
@@ -543,9 +544,7 @@ void Delivery::on_writer_unconfined(const Guid& source, MonoTime now) {
         reader.settling.on_writer_unconfined(scope(reader, now), source);
         // The source's values may outdate the operations that the round has deferred.
         if (reader.state != State::monitoring || reader.decision.deferred.empty()) continue;
-        reader.orphaned = {};
-        enter(reader, State::waiting, resend_after_move);
-        begin_waiting(reader, now);
+        decide_again(reader, resend_after_move, now);
     }
 }
 

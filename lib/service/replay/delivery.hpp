@@ -130,7 +130,8 @@ class Delivery {
     void recognize(LateReader& reader, MonoTime now);
     [[nodiscard]] bool was_never_served(const LateReader& reader) const;
     void recognize_by_other_groups(LateReader& reader) const;
-    void rejoin_monitoring(MonoTime now);
+    // A monitoring reader asks its writers again, and gets a new decision.
+    void decide_again(LateReader& reader, std::string_view reason, MonoTime now);
     void await_link(LateReader& reader, MonoTime now) const;
     // For a reader that a dead daemon may have served before this one started; see FormerOwners.
     void await_predecessor(LateReader& reader, MonoTime now) const;

@@ -121,8 +121,7 @@ MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
         progress_.of(key_, reader.data.guid).send(send);
         actions_.emplace_back(action::Close{reader.data.guid, std::move(send)});
     } else if (decides_again) {
-        enter(reader, State::waiting, resend_after_short_life);
-        begin_waiting(reader, now);
+        decide_again(reader, resend_after_short_life, now);
     } else {
         decision.owed = decision.spans = std::move(send);
         enter(reader, State::decided, "live writers have sent their history");
