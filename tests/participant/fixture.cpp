@@ -19,7 +19,8 @@
 
 #include <algorithm>
 
-namespace durability::test::inline participant_fixture {
+namespace durability::test {
+inline namespace participant_fixture {
 
 Buffer payload(std::size_t size) {
     Buffer bytes{0x00, 0x01, 0x00, 0x00};
@@ -279,4 +280,5 @@ std::string ParticipantUnderTest::samples() {
     return text;
 }
 
-}  // namespace durability::test::inline participant_fixture
+}  // namespace participant_fixture
+}  // namespace durability::test

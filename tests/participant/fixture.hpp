@@ -21,7 +21,8 @@
 #include <vector>
 
 // Inline, because another fixture in the same program has some of these names.
-namespace durability::test::inline participant_fixture {
+namespace durability::test {
+inline namespace participant_fixture {
 
 using namespace std::chrono_literals;
 using Lines = std::vector<std::string>;
@@ -126,4 +127,5 @@ struct ParticipantUnderTest {
     std::int64_t spdp_number{0};
 };
 
-}  // namespace durability::test::inline participant_fixture
+}  // namespace participant_fixture
+}  // namespace durability::test

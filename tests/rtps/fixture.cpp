@@ -9,7 +9,8 @@
 #include <memory>
 #include <variant>
 
-namespace durability::test::inline rtps_fixture {
+namespace durability::test {
+inline namespace rtps_fixture {
 
 GuidPrefix prefix(std::uint8_t which) {
     GuidPrefix result;
@@ -186,4 +187,5 @@ std::string ReaderUnderTest::delivered() {
     return text;
 }
 
-}  // namespace durability::test::inline rtps_fixture
+}  // namespace rtps_fixture
+}  // namespace durability::test

@@ -16,7 +16,8 @@
 #include <vector>
 
 // Inline, because another fixture in the same program has some of these names.
-namespace durability::test::inline rtps_fixture {
+namespace durability::test {
+inline namespace rtps_fixture {
 
 using namespace std::chrono_literals;
 
@@ -102,4 +103,5 @@ struct ReaderUnderTest {
     std::vector<rtps::ReceivedSample> samples;
 };
 
-}  // namespace durability::test::inline rtps_fixture
+}  // namespace rtps_fixture
+}  // namespace durability::test
