@@ -74,7 +74,8 @@ void DomainService::send_probes(Now now) {
 
 void DomainService::probe_writer(const Guid& writer, MonoTime now) {
     participants_[Side::ingest]->probe_writer(writer, now);
-    publishers_->sources().on_probed(writer, now);
+    if (const ServedGroup* const group = context_.groups.of_writer(writer))
+        publishers_->sources().on_probed(group->writers.at(writer).source, now);
 }
 
 void DomainService::complete(store::Completion completion, Now now) {
