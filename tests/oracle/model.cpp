@@ -196,8 +196,10 @@ bool Model::may_be_lost_waiting(std::size_t operation) const {
     if (second->from > first.to + longest_lease || last_chance > second->to + time_to_rediscover)
         return false;
     for (std::size_t earlier = 0; earlier < operation; ++earlier) {
-        const bool is_cut_off = is_behind_link(writer_of(earlier)) &&
-                                any_overlaps(outcome.link_down, {first.to, first.to});
+        // Discovery and the first HEARTBEAT take three round trips after the daemon's start.
+        const Period resuming{first.to, first.to + 6 * scenario.link_delay};
+        const bool is_cut_off =
+            is_behind_link(writer_of(earlier)) && any_overlaps(outcome.link_down, resuming);
         if (written(earlier) < first.from &&
             (record_of_writer(earlier).life.to < first.to + time_in_flight || is_cut_off) &&
             !is_gone(scenario.operations[earlier].writer, first.from))

@@ -461,6 +461,25 @@ class DayRules {
             });
     }
 
+    // The subscriber started behind a failed link, and the publisher ended soon after that outage.
+    // The daemon had nobody to probe on that host, and so cannot tell the subscriber from a new one
+    // whose clock is behind.
+    [[nodiscard]] bool met_after_unseen_outage(const EndpointLife& subscriber,
+                                               const EndpointLife& publisher) const {
+        const std::size_t host = subscriber.node.placement.host;
+        const auto is_unseen = [&](const Period& outage) {
+            return std::ranges::none_of(timeline_.subscribers, [&](const EndpointLife& other) {
+                return other.node.placement.host == host && other.topic == publisher.topic &&
+                       other.life.contains({outage.from, outage.from});
+            });
+        };
+        return host != publisher.node.placement.host &&
+               std::ranges::any_of(timeline_.link_down, [&](const Period& outage) {
+                   return outage.contains({subscriber.node_started, subscriber.node_started}) &&
+                          publisher.life.to < outage.to + time_to_rediscover && is_unseen(outage);
+               });
+    }
+
     // Whether the daemon could not talk to the endpoint's node yet at that time.
     [[nodiscard]] static bool is_unclassified(const EndpointLife& endpoint, Duration time) {
         return endpoint.node.placement.confinement != Confinement::none &&
@@ -564,6 +583,7 @@ class DayRules {
             if (message.value == extra.value && (other < index || !received[other].daemon)) {
                 if (!is_kept_ && !is_cut_off_soon(subscriber, publisher, written) &&
                     !met_unobserved(subscriber, publisher) &&
+                    !met_after_unseen_outage(subscriber, publisher) &&
                     !is_unclassified(subscriber, publisher.life.to) &&
                     !is_recalled(received[other]))
                     return Fault::duplicate;
