@@ -455,17 +455,16 @@ class ReaderJudge {
         return std::ranges::any_of(record_.samples, [&](const Sample& one) {
             had_value = had_value || (one.sender == Sender::writer && rank(one) == rank(repeat));
             if (one.sender != Sender::daemon || rank(one) >= rank(repeat) ||
+                model_.instance_of(one.operation) != model_.instance_of(missed) ||
                 one.at >= model_.written(missed) + model_.scenario.link_delay)
                 return false;
             const bool is_interrupted =
                 model_.written(missed) - delivery_time < restart_before_repeat(one);
-            // After a restart, the daemon knows neither which instances it has sent, nor whether a
-            // value that was written at the same time came first.
+            // The daemon cannot know whether a value that was written at the same time came first.
             if (is_interrupted &&
                 std::chrono::abs(model_.written(repeat.operation) - one.at) < delivery_time)
                 return true;
-            return had_value && model_.instance_of(one.operation) == model_.instance_of(missed) &&
-                   (is_interrupted || repeat.at < one.at + repair);
+            return had_value && (is_interrupted || repeat.at < one.at + repair);
         });
     }
 

@@ -96,6 +96,9 @@ TEST_CASE("what the readers of a process have had comes back as it was written")
     readers[one].come(5);
     readers[other].come(~0ULL - 1);
     readers[other].is_begun = true;
+    SeriesFilter series;
+    series.add(7);
+    readers[other].add_unordered(4, series);
     readers[of_another_participant].come(100);
     readers[of_another_participant].miss_only({{3, 5}, {9, 9}});
     readers[of_another_participant].go(60);

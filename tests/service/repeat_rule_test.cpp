@@ -19,6 +19,10 @@ struct Scene {
     }
     WriterShare& share() { return input.shares[source(2)]; }
     Reordering& order() { return input.reader.doubts.order; }
+    void forget_sent() {
+        order().unknown_after = 5;
+        order().series.add(store::unkeyed_instance);
+    }
 };
 
 // The three reasons for a repeat, as letters: the daemon has Sent the older value, it is Unknown
@@ -28,7 +32,7 @@ std::string reasons_that_repeat(void (*change)(Scene&)) {
     for (const char reason : {'S', 'U', 'H'}) {
         Scene scene;
         if (reason == 'S') scene.order().sent = {{store::unkeyed_instance, scene.stored.front()}};
-        if (reason == 'U') scene.order().unknown_after = 5;
+        if (reason == 'U') scene.forget_sent();
         if (reason == 'H') scene.order().competing = {source(1)};
         change(scene);
         if (scene.input.search(scene.stored).repeats.contains(12)) reasons += reason;
@@ -39,7 +43,7 @@ std::string reasons_that_repeat(void (*change)(Scene&)) {
 TEST_CASE("a repeat that a restart and a failed link have prevented is reported") {
     Scene scene;
     scene.input.gaps = {.unheard_after = 12, .is_behind_link = true};
-    scene.order().unknown_after = 5;
+    scene.forget_sent();
     const bool is_interrupted = GENERATE(true, false);
     scene.order().unknown_through = is_interrupted ? 12 : 11;
     const Decision decision = scene.input.search(scene.stored);

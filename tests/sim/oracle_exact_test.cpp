@@ -198,4 +198,21 @@ TEST_CASE("the value that a backlog has passed over outlasts a crash of the daem
         80 r0 starts depth=5)") == "2 3");
 }
 
+TEST_CASE("a restart does not make the daemon repeat an instance that it has never sent") {
+    CHECK(replayed(R"(
+        topic keys=3 depth=1
+        world reordering seed=125314332 until=56.116
+        9.847 r0 starts cyclone transient_local depth=1
+        9.859 w0 starts fast_dds transient depth=1
+        10.453 w1 starts fast_dds transient depth=1
+        10.836 w1 writes 1
+        10.926 w1 exits
+        11.004 w2 starts fast_dds transient depth=1 program=w1
+        11.008 w2 writes 2
+        11.097 daemon crashes
+        11.098 daemon starts
+        11.104 w0 writes 2
+        11.112 w0 exits)") == "0");
+}
+
 }  // namespace oracle_exact_test

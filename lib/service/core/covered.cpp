@@ -1,6 +1,7 @@
 #include "service/core/covered.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 namespace durability::service {
@@ -92,16 +93,27 @@ void Covered::add_unconfirmed(const Unconfirmed& more) {
     if (unconfirmed.size() > most_unconfirmed) unconfirmed = {{Guid{}, first}};
 }
 
-bool Covered::note_doubts(const Unconfirmed& sources, Arrival unordered, bool replaces) {
-    const std::pair before{unconfirmed, unordered_after};
+void Covered::add_unordered(Arrival after, SeriesFilter series) {
+    if (after == store::max_arrival) return;
+    if (unordered_after) series.add(unordered_series);
+    unordered_series = series;
+    unordered_after = std::min(after, unordered_after.value_or(after));
+}
+
+bool Covered::note_doubts(const Unconfirmed& sources,
+                          Arrival unordered,
+                          SeriesFilter series,
+                          bool replaces) {
+    const std::tuple before{unconfirmed, unordered_after, unordered_series};
     if (replaces) {
         unconfirmed.clear();
         unordered_after.reset();
         unordered_through = store::max_arrival;
+        unordered_series = SeriesFilter::any();
     }
     add_unconfirmed(sources);
-    if (unordered < unordered_after.value_or(store::max_arrival)) unordered_after = unordered;
-    return before != std::pair{unconfirmed, unordered_after};
+    add_unordered(unordered, series);
+    return before != std::tie(unconfirmed, unordered_after, unordered_series);
 }
 
 }  // namespace durability::service

@@ -4,6 +4,7 @@
 
 #include "model/source_numbers.hpp"
 #include "service/core/arrival_set.hpp"
+#include "service/core/series_filter.hpp"
 #include "store/api/commands.hpp"
 
 #include <map>
@@ -26,6 +27,8 @@ struct Covered {
     // With `unordered_after`: the reader had acknowledged all of the daemon's samples before the
     // later arrivals came.
     Arrival unordered_through{store::max_arrival};
+    // With `unordered_after`: the series in which the daemon may have sent such a sample.
+    SeriesFilter unordered_series{SeriesFilter::any()};
     // By source: the live writer may not have delivered the samples that arrived after this one, as
     // during discovery or an outage, and its history may still follow newer values. An empty GUID
     // stands for every source. So does the reader's own, if the next run cannot reach the reader.
@@ -77,9 +80,14 @@ struct Covered {
     void send(const ArrivalSet& arrivals);
     // More than most_unconfirmed sources become one entry for all.
     void add_unconfirmed(const Unconfirmed& more);
-    // Adds to `unconfirmed` and `unordered_after`, or with `replaces` sets them. Returns whether
-    // they have changed.
-    bool note_doubts(const Unconfirmed& sources, Arrival unordered, bool replaces);
+    // Adds to `unordered_after` and `unordered_series`. Does nothing for max_arrival.
+    void add_unordered(Arrival after, SeriesFilter series);
+    // Adds to those two and to `unconfirmed`, or with `replaces` sets them. Returns whether they
+    // have changed.
+    bool note_doubts(const Unconfirmed& sources,
+                     Arrival unordered = store::max_arrival,
+                     SeriesFilter series = {},
+                     bool replaces = false);
 
     friend bool operator==(const Covered&, const Covered&) = default;
 

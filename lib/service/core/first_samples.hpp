@@ -50,7 +50,7 @@ class FirstSamples {
                                  MonoTime opened) const {
         if (!is_catching_up() || other.last_written_ <= last_written_) return false;
         if (share_host) return is_in_same_boot(other.last_arrived_);
-        return other.has_backlog_ && last_arrived_ < after(opened, start_of_group);
+        return last_arrived_ < after(opened, start_of_group);
     }
 
   private:

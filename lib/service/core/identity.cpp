@@ -17,14 +17,18 @@ constexpr std::uint8_t flag_begun = 1;
 constexpr std::uint8_t flag_prefix = 2;  // its own follows: it is of another participant
 constexpr std::uint8_t flag_unordered = 4;
 constexpr std::uint8_t flag_unconfirmed = 8;
-// Covered::unordered_through is stored as an unconfirmed source that no writer can be.
+// Two members of Covered are stored as unconfirmed sources that no writer can be.
 constexpr Guid unordered_through_key{{}, {0xffffffff}};
+constexpr Guid unordered_series_key{{}, {0xfffffffe}};
 
 Covered::Unconfirmed stored_sources(const Covered& covered) {
     Covered::Unconfirmed sources = covered.unconfirmed;
     if (covered.unordered_through != store::max_arrival &&
         sources.size() < Covered::most_unconfirmed)
         sources[unordered_through_key] = covered.unordered_through;
+    if (covered.unordered_series != SeriesFilter::any() &&
+        sources.size() < Covered::most_unconfirmed)
+        sources[unordered_series_key] = covered.unordered_series.bits;
     return sources;
 }
 // No machine has more; a record that claims so is not ours.
@@ -308,6 +312,8 @@ std::optional<ProcessCovered> decode_covered(ByteView key, ByteView bytes) {
         }
         if (const auto bound = covered.unconfirmed.extract(unordered_through_key))
             covered.unordered_through = bound.mapped();
+        if (const auto series = covered.unconfirmed.extract(unordered_series_key))
+            covered.unordered_series = {series.mapped()};
         covered.until = in.u64();
         if (flags > (flag_begun | flag_prefix | flag_unordered | flag_unconfirmed) ||
             !read_arrivals(in, Covered::most_missing, covered.until, covered.missing))

@@ -290,6 +290,7 @@ bool Delivery::record_doubts(const LateReader& reader, MonoTime now) {
     const Reordering& order = reader.settling.doubts().order;
     return record.note_doubts(reader.settling.unconfirmed(scope(reader, now)),
                               std::min(order.summary, order.unknown_after),
+                              reader.settling.unordered_series(),
                               reader.state == State::done) ||
            has_changed;
 }

@@ -430,6 +430,7 @@ void Delivery::share_with_siblings(const LateReader& reader) {
         decision.owed.add(added);
         decision.spans.add(added);
         decision.last.add(reader.decision.last);
+        decision.series.add(reader.decision.series);
         decision.unordered_after =
             std::min(decision.unordered_after, reader.decision.unordered_after);
         sibling.may_get_dispose = sibling.may_get_dispose || reader.may_get_dispose;
@@ -467,7 +468,7 @@ void Delivery::give_numbers() {
         reader->has_replay = reader->has_replay || !missing.empty();
         if (!missing.empty() && reader->needs_repeats())
             progress_.of(key_, share.reader)
-                .note_doubts({}, reader->decision.unordered_after, false);
+                .add_unordered(reader->decision.unordered_after, reader->decision.series);
         progress_.of(key_, share.reader).unordered_through = store::max_arrival;
         progress_.of(key_, share.reader).miss_only(std::move(missing));
         progress_.of(key_, share.reader).send(reader->decision.spans);

@@ -122,9 +122,7 @@ void ReaderProgress::note_unreached(EntityId writer,
         if (!is_absent(key)) continue;
         bool has_changed = false;
         for (auto& [reader, covered] : process.readers) {
-            if (covered.is_there())
-                has_changed =
-                    covered.note_doubts(samples, store::max_arrival, false) || has_changed;
+            if (covered.is_there()) has_changed = covered.note_doubts(samples) || has_changed;
         }
         if (has_changed) save(key);
     }

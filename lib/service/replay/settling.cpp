@@ -128,6 +128,7 @@ void Settling::restore_order(const ReaderScope& scope, const Covered& known) {
         order.unknown_through =
             std::max(is_first ? 0 : order.unknown_through, known.unordered_through);
         order.unknown_after = std::min(order.unknown_after, *known.unordered_after);
+        order.series.add(known.unordered_series);
     }
     was_served_earlier_ = was_served_earlier_ || (known.is_there() && !known.acknowledged.empty());
     restore_empty_writers(scope, known);
@@ -225,6 +226,13 @@ Arrival Settling::unordered_through() const {
     const bool is_bounded = checked.follows_replay() && checked.overtaken.empty() &&
                             !doubts_.order.follows_replay() && doubts_.order.overtaken.empty();
     return is_bounded ? checked.unknown_through : store::max_arrival;
+}
+
+// A late backlog also puts in doubt the values whose order has been checked.
+SeriesFilter Settling::unordered_series() const {
+    SeriesFilter series = doubts_.order.series;
+    series.add(replayed_series_);
+    return series;
 }
 
 std::vector<Guid> Settling::cut_off_writers(const ReaderScope& scope) const {
@@ -505,6 +513,7 @@ void Settling::on_sent(const LateReader& sender,
     order.first_sent = is_outdated || is_unordered ? 0 : std::min(order.first_sent, value.arrival);
     order.summary = std::min(order.summary, sender.decision.unordered_after);
     const std::uint64_t series = input.rule.series_of(value.instance, value.id.writer);
+    order.series.add(series);
     if (const auto last = order.sent.find(series); last != order.sent.end()) {
         if (order.samples_taken &&
             input.rule.needs_repeat(round.value_of(last->second), round.value_of(value)))
@@ -535,8 +544,10 @@ void Settling::begin_order_check(const ReaderScope& scope) {
     Reordering& order = round_doubts_.order = std::exchange(doubts_.order, {});
     if (now > after(served_, Timing::rediscovery)) {
         replayed_.clear();
+        replayed_series_ = {};
         has_replayed_dispose_ = false;
     }
+    replayed_series_.add(order.series);
     if (order.follows_replay()) served_ = now;
     const auto is_being_stored = [&](const auto& one) {
         return scope.evidence(one.first, one.second).has_uncommitted;

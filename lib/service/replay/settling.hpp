@@ -19,6 +19,7 @@ class Settling {
     [[nodiscard]] Covered::Unconfirmed unconfirmed(const ReaderScope& scope) const;
     // See Covered::unordered_through.
     [[nodiscard]] Arrival unordered_through() const;
+    [[nodiscard]] SeriesFilter unordered_series() const;  // likewise
     // See Covered::cut_off_writers.
     [[nodiscard]] std::vector<Guid> cut_off_writers(const ReaderScope& scope) const;
 
@@ -73,7 +74,10 @@ class Settling {
             "served";
     }
     // The reader may get any of the values that are sent to a sibling, and so end with any of them.
-    void on_values_overheard() { doubts_.order.unknown_after = 0; }
+    void on_values_overheard() {
+        doubts_.order.unknown_after = 0;
+        doubts_.order.series = SeriesFilter::any();
+    }
     // See FormerOwners.
     void on_former_owner(MonoTime lease_end) { former_owners_.note_lease_end(lease_end); }
     void on_frame_sent(const std::string& frame, const Guid& source) { frames_[frame] = source; }
@@ -178,6 +182,7 @@ class Settling {
     MonoTime served_{MonoTime::min()};     // when the reader last acknowledged values of the daemon
     std::set<std::uint64_t> replayed_;     // see Reordering
     bool has_replayed_dispose_{false};     // as the last sample of one of those
+    SeriesFilter replayed_series_;         // `replayed_`, and the series of the daemon's last run
     MonoTime last_exit_{MonoTime::min()};  // of a writer that matched the reader
     MonoTime silent_since_{MonoTime::max()};
     MonoTime outage_until_{MonoTime::max()};  // see Outage::until

@@ -12,6 +12,12 @@ ArrivalRange arrivals_of(const store::ListedSample& sample) {
     return {sample.arrival, sample.last_arrival()};
 }
 
+// A run names only the instance of its first sample.
+void add_series(const store::ListedSample& sample, const OrderingRule& rule, Decision& decision) {
+    decision.series.add(rule.series_of(sample.instance, sample.id.writer));
+    if (sample.run > 1) decision.series = SeriesFilter::any();
+}
+
 void add_to_send(const store::ListedSample& sample, const Round& round, Decision& decision) {
     ArrivalRange range = arrivals_of(sample);
     decision.owed.add(range);
@@ -100,8 +106,10 @@ void decide(std::span<const store::ListedSample> page, Round& round, Decision& d
         } else {
             add_skipped(sample, verdict, round, decision);
         }
-        if (verdict == Verdict::owed || verdict == Verdict::live_writer)
+        const bool may_be_sent = verdict == Verdict::owed || verdict == Verdict::live_writer;
+        if (may_be_sent)
             decision.largest_payload = std::max(decision.largest_payload, sample.payload_size);
+        if (may_be_sent || verdict == Verdict::deferred) add_series(sample, input.rule, decision);
         decision.last_judged = sample.last_arrival();
         if (verdict == Verdict::owed || verdict == Verdict::missed || !input.is_resend_only)
             decision.counts[static_cast<std::size_t>(verdict)] += sample.run;

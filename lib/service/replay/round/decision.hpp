@@ -15,9 +15,10 @@ namespace durability::service {
 
 struct Decision {
     ArrivalSet owed;
-    ArrivalSet repeats;  // of `owed`, the newest values that are sent again
-    ArrivalSet last;     // of `owed`, what is sent after the rest; see Round::is_crossed()
-    ArrivalSet spans;    // `owed`, joined across the arrivals that are not in the group
+    ArrivalSet repeats;   // of `owed`, the newest values that are sent again
+    ArrivalSet last;      // of `owed`, what is sent after the rest; see Round::is_crossed()
+    ArrivalSet spans;     // `owed`, joined across the arrivals that are not in the group
+    SeriesFilter series;  // of `owed`, `promised` and `deferred`
     // By sender, what live writers are expected to send. The daemon sends it if one ends first.
     std::map<Guid, ArrivalSet> promised;
     ArrivalSet deferred;    // see Verdict

@@ -5,6 +5,7 @@
 
 #include "base/invariant.hpp"
 #include "service/core/arrival_set.hpp"
+#include "service/core/series_filter.hpp"
 #include "service/replay/round/ordering.hpp"
 #include "store/api/commands.hpp"
 
@@ -69,6 +70,7 @@ struct Reordering {
     bool may_be_rejected{false};  // any value from the daemon; see FormerOwners
     Arrival unknown_after{store::max_arrival};
     Arrival unknown_through{store::max_arrival};  // see Covered::unordered_through
+    SeriesFilter series{};  // those of `sent`, and of the values that `unknown_after` stands for
     // The `unknown_after` that stands for `sent` and `overtaken` after a restart of the daemon.
     Arrival summary{store::max_arrival};
     Arrival first_sent{store::max_arrival};

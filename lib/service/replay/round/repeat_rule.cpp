@@ -107,10 +107,24 @@ class RepeatCheck {
     // The daemon no longer knows which values it has sent. The reader of a log keeps them all, so
     // only its dispose state can be wrong.
     [[nodiscard]] bool daemon_may_have_sent_older() const {
-        if (sample_.arrival <= order_.unknown_after && !order_.is_overtaken(sample_)) return false;
+        if (sample_.arrival <= order_.unknown_after &&
+            (!order_.is_overtaken(sample_) || has_live_value_after_replay()))
+            return false;
         return rule_.kind != OrderingRule::Kind::log || value_.is_dispose ||
                order_.has_false_disposes ||
                instance_has([](const OrderedValue& one) { return one.is_dispose; });
+    }
+
+    // For a late backlog. Another writer's value has arrived in time since the daemon's own, and
+    // has replaced those at the reader. The backlog outranks it only by arrival, not by timestamp.
+    [[nodiscard]] bool has_live_value_after_replay() const {
+        const Arrival checked = order_.overtaken.at(sample_.id.writer);
+        return checked != 0 && instance_has([&](const OrderedValue& other) {
+                   return other.is_live && other.order.received > checked &&
+                          other.order.written > value_.order.written &&
+                          !order_.overtaken.contains(other.id.writer) &&
+                          !have_one_clock(other, value_);
+               });
     }
 
     // Whether a restart has prevented the sample's order check: it arrived before the reader had
@@ -123,6 +137,7 @@ class RepeatCheck {
         const Arrival arrival =
             round_.is_autodispose(sample_) ? value_.order.received : sample_.arrival;
         return order_.unknown_after < arrival && arrival <= order_.unknown_through &&
+               order_.series.may_contain(series_) &&
                (!round_.input().reader.acknowledged.contains(sample_.arrival) ||
                 instance_has(has_arrived_later));
     }
