@@ -335,6 +335,7 @@ TEST_CASE("a repeat that may overwrite an unheard writer's value is reported") {
     Reader reader = Reader(ArrivalSet{}).with(1, {});
     reader.rule.kind = Kind::newest_only;
     reader.reader.doubts.order.unknown_after = 0;
+    reader.reader.doubts.order.series = SeriesFilter::any();
     reader.gaps.unheard_after = is_unheard ? 5 : 0;
     const Decision decision = reader.search({Stored(5, 1, 5)});
     CHECK(decision.repeats == ArrivalSet{{5, 5}});

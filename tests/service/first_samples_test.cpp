@@ -20,12 +20,13 @@ FirstSamples with_sample(Duration written, Duration arrived, bool is_late = true
 
 }  // namespace
 
-TEST_CASE("first samples: backlogs of two hosts rank by timestamp only at the start") {
+TEST_CASE("first samples: a backlog yields to another host only at the start") {
     const FirstSamples newer = with_sample(20s, 1ms);
     CHECK(with_sample(10s, 2ms).yields_to(newer, false, opened));
     CHECK_FALSE(with_sample(30s, 2ms).yields_to(newer, false, opened));
     CHECK_FALSE(with_sample(10s, 1s).yields_to(newer, false, opened));
-    CHECK_FALSE(with_sample(10s, 2ms).yields_to(with_sample(20s, 1ms, false), false, opened));
+    CHECK(with_sample(10s, 2ms).yields_to(with_sample(20s, 1ms, false), false, opened));
+    CHECK_FALSE(with_sample(10s, 2ms, false).yields_to(newer, false, opened));
     CHECK_FALSE(with_sample(10s, 2ms).yields_to({}, false, opened));
 }
 
