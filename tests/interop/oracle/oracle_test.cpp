@@ -60,12 +60,13 @@ void play(Run& run) {
 TEST_CASE("oracle: stock readers end as the model says", "[oracle][cpu:200]") {
     if (const std::string reason = interop::no_harm::no_hosts(); !reason.empty())
         return test::skip_test(reason);
+    constexpr std::size_t usual_runs = 36;
     std::vector<Run> runs;
-    for (const std::uint64_t seed : test::chosen_seeds(36))
+    for (const std::uint64_t seed : test::chosen_seeds(usual_runs))
         runs.push_back({oracle::generate(seed, oracle::Stage::stock_peers)});
     interop::side_by_side(runs, play);
     oracle::Tally tally;
-    int hung = 0;
+    std::size_t hung = 0;
     for (const Run& run : runs) {
         const auto& [scenario, played, error] = run;
         INFO("DURABILITYD_SIM_SEED=" << scenario.seed);
@@ -80,7 +81,7 @@ TEST_CASE("oracle: stock readers end as the model says", "[oracle][cpu:200]") {
         INFO(oracle::trace(scenario, played.outcome, findings) << played.logs);
         CHECK(oracle::faults(findings).empty());
     }
-    CHECK(hung <= 1);
+    CHECK(hung <= std::max<std::size_t>(1, runs.size() / usual_runs));
     fmt::print("{}", tally.table());
 }
 
