@@ -366,7 +366,10 @@ Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader)
 
     // What can go wrong until they have?
     window.may_drop = !serves_history || keeps_too_little(writer, reader.rule);
-    window.competes = serves_history && has_old_samples(window, writer, reader);
+    // Any writer sends a new reader the samples that a crashed daemon has not acknowledged.
+    const bool may_have_held = writer.is_resumed && reader.created_before != MonoTime::min() &&
+                               !reader.was_served_before();
+    window.competes = (serves_history || may_have_held) && has_old_samples(window, writer, reader);
     window.writes_early = serves_history && window.is_writer_new && relies_on_service;
 
     // How long does that take?
