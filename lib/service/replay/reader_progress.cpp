@@ -15,7 +15,7 @@ rtps::ReplayNumbers without(const rtps::ReplayNumbers& numbers, const ArrivalSet
     for (const rtps::ReplayNumbers::Run& run : numbers.runs()) {
         SequenceNumber expected{};  // by the last piece of `runs`
         for (const auto& [first, arrival, count] : run) {
-            const ArrivalSet whole(std::vector{ArrivalRange{arrival, arrival + count - 1}});
+            const ArrivalSet whole(std::vector<ArrivalRange>{{arrival, arrival + count - 1}});
             for (const ArrivalSet rest = whole.without(arrivals);
                  const ArrivalRange& range : rest.ranges()) {
                 const SequenceNumber number{first.value +
