@@ -147,9 +147,10 @@ void Settling::restore(const ReaderScope& scope,
     const bool is_named = known.unconfirmed.contains(source) ||
                           (state.endpoint != Guid{} && known.unconfirmed.contains(state.endpoint));
     // A doubt about all samples of this run says nothing of a source that had ended before.
-    if (!is_named && state.has_earlier_end && after >= scope.progress.arrival_at(group.opened))
-        after.reset();
-    if (after && *after != store::max_arrival) doubts_.add(source, {*after}, resend_after_restart);
+    const bool is_unconfirmed = after && (is_named || !state.has_earlier_end ||
+                                          *after < scope.progress.arrival_at(group.opened));
+    const Arrival confirmed = is_unconfirmed ? *after : store::max_arrival;
+    if (confirmed != store::max_arrival) doubts_.add(source, {confirmed}, resend_after_restart);
     // The writer has come and gone in this run, before the daemon has found the reader again.
     if (known.is_there() && scope.decider().has_windows() && !state.is_live &&
         state.last_heard > group.opened)
@@ -159,9 +160,10 @@ void Settling::restore(const ReaderScope& scope,
         !scope.reader.was_served_before() && scope.decider().has_windows())
         doubts_.add(source, {scope.progress.arrival_at(scope.now)}, resend_after_short_life);
     // The writers of the last run may have sent their histories while the daemon was down.
-    const bool competes = (after || state.heard_after == 0) && may_keep_history(group, source);
+    const bool competes =
+        (is_unconfirmed || state.heard_after == 0) && may_keep_history(group, source);
     if (competes) doubts_.order.competing.insert(source);
-    if (competes || after) note_unconfirmed(unsettled_, source, after.value_or(store::max_arrival));
+    if (competes || is_unconfirmed) note_unconfirmed(unsettled_, source, confirmed);
 }
 
 // The store does not know these writers, so only the reader's record can tell the next run that one
