@@ -70,7 +70,7 @@ TEST_CASE("oracle: stock readers end as the model says", "[oracle][cpu:200]") {
     for (const Run& run : runs) {
         const auto& [scenario, played, error] = run;
         INFO("DURABILITYD_SIM_SEED=" << scenario.seed);
-        hung += has_hung(run) ? 1 : 0;
+        if (has_hung(run)) ++hung;
         CHECK((error.empty() || has_hung(run)));
         if (!error.empty()) {
             WARN(error << oracle::trace(scenario, oracle::Outcome(scenario), {}));
