@@ -615,6 +615,9 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
 
     // What may the reader have from the writer itself?
     result.is_heard = was_live_with(life, reader);
+    const MonoTime noticed = std::min(life.probed, life.removed);
+    result.is_end_noticed_late = result.has_ended && noticed != MonoTime::max() &&
+                                 noticed > reader.present_since && may_keep_history(group, source);
     result.is_outlived = reader.rule.is_one_map &&
                          is_outlived(life, from_.publishers.lives_on(group.meta.key), reader);
     // The program is back, but its run from before the daemon's start has ended unseen.

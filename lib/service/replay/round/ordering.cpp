@@ -82,8 +82,9 @@ bool NewestValues::outdates(const OrderingRule& rule,
                });
     };
     return !values_.empty() && has(instance, [&](const OrderedValue& value) {
-        return value.replayed_as < arrival && rule.outdates(value, sample) &&
-               !is_replaced_on_its_host(value);
+        const bool comes_first = value.replayed_as < arrival ||
+                                 (value.may_be_heard && value.id.writer != sample.id.writer);
+        return comes_first && rule.outdates(value, sample) && !is_replaced_on_its_host(value);
     });
 }
 

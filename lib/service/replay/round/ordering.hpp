@@ -30,6 +30,8 @@ struct OrderedValue {
     bool is_observed{false};  // see rules/observed_groups.hpp
     // The value's arrival, when the same replay writer sends it in arrival order. Else 0.
     Arrival replayed_as{0};
+    // The reader may have it already, so it also outdates other writers' values that precede it.
+    bool may_be_heard{false};
     // Its live writer has announced it, and the store lacks it. It is newer than all stored ones.
     bool is_unstored{false};
     HostClock host_clock{};

@@ -43,7 +43,11 @@ void Round::survey(std::span<const store::ListedSample> page, bool is_own) {
         if (!compares || is_postponed(source)) continue;
         if (writer(source).autodisposes_after.value != 0 && sample.lifecycle == Lifecycle::data)
             autodisposed_values_[{source, sample.instance}] = sample.arrival;
-        if (!is_value(sample) || (drops_older && is_own && !may_precede_replay(sample))) continue;
+        if (!is_value(sample)) continue;
+        if (drops_older && is_own && !may_precede_replay(sample)) {
+            if (writer(source).is_end_noticed_late) note_replayed(sample);
+            continue;
+        }
         const OrderedValue value = value_of(sample);
         newest_.note(sample.instance, value);
         if (may_cross && last_arrived_[sample.instance].first < sample.arrival)
@@ -108,9 +112,13 @@ void Round::note_chosen(const store::ListedSample& sample) {
         chosen_[input_.rule.series_of(sample.instance, sample.id.writer)] = value_of(sample);
     // Under KEEP_LAST, a single writer's samples are stored in the order in which it wrote them.
     const bool is_ordered = input_.writers.size() < 2 && input_.gaps.evicts;
-    if (!input_.rule.drops_older() || is_ordered || !is_value(sample)) return;
+    if (input_.rule.drops_older() && !is_ordered && is_value(sample)) note_replayed(sample);
+}
+
+void Round::note_replayed(const store::ListedSample& sample) {
     OrderedValue value = value_of(sample);
     value.replayed_as = sample.arrival;
+    value.may_be_heard = writer(sample.id.writer).is_end_noticed_late;
     newest_.note(sample.instance, value);
 }
 

@@ -103,6 +103,7 @@ class Round {
 
   private:
     void count_stored(const store::ListedSample& sample, bool is_own);
+    void note_replayed(const store::ListedSample& sample);
     void note_known(const Guid& source);
     [[nodiscard]] WriterState& update(const Guid& source);
     [[nodiscard]] bool precedes_restart(const store::ListedSample& sample) const;

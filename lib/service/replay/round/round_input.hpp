@@ -58,6 +58,8 @@ struct WriterState {
     bool has_successor{false};  // the writer's node has restarted, and has published again
     bool is_outlived{false};  // the reader has the map of a publisher that has outlived the writer
     bool is_heard{false};     // writer and reader existed at the same time
+    // The daemon learned of the end only after the reader's start, so `is_heard` may be wrong.
+    bool is_end_noticed_late{false};
     // Set: the writer ended during an outage, and may have written unrecorded until this time.
     std::optional<MonoTime> ended_unseen{};
     bool was_beside_reader{false};  // in that outage or downtime, the writer could reach the reader
