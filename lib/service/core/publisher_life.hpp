@@ -18,7 +18,8 @@ struct PublisherLife {
     // With a persistence GUID: the endpoint that was live before the start, until it is found
     // again.
     Guid absent_endpoint{};
-    // When the endpoint was created that has last restarted the sequence numbers in this run.
+    // When the endpoint was created that has last restarted the sequence numbers. For a restart
+    // before this run: the timestamp of the last stored sample, which is later.
     Timestamp restarted_at{invalid_timestamp};
     // When the daemon last stopped serving its topic. A reboot has ended the local writers.
     bool was_live_before_start{false};

@@ -117,6 +117,10 @@ void SourceTable::on_group_opened(ServedGroup& group, const store::OpenedGroup& 
         const Publisher& known = of(writer.source_writer);
         if (known.endpoint != Guid{} && known.restarted_after < writer.restarted_after)
             on_restarted(writer.source_writer, writer.restarted_after);
+        if (known.restarted_after != 0 && known.restarted_after < writer.last_arrival) {
+            Timestamp& restarted_at = lives_.at(writer.source_writer).restarted_at;
+            if (!restarted_at.valid()) restarted_at = writer.last_written;
+        }
     }
     for (const Guid& source : group.authors) {
         const bool is_new = !contains(source);

@@ -462,6 +462,9 @@ struct KnownWriter {
     Arrival newest_value{0};  // set in an OpenedGroup; 0: it has none
     // The writer's sample behind this one was written later under a lower number.
     Arrival restarted_after{0};
+    // The last sample's arrival and source timestamp.
+    Arrival last_arrival{0};
+    Timestamp last_written{invalid_timestamp};
 };
 struct OpenedGroup {
     GroupHandle handle{0};

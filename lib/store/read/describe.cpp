@@ -70,7 +70,9 @@ KnownWriter describe(const SegmentTable& segments, const SourceWriter& writer) {
             .last_safe = segments.last_durable(writer),
             .retired = writer.retired,
             .last_unregister = writer.last_unregister,
-            .restarted_after = writer.restarted_after};
+            .restarted_after = writer.restarted_after,
+            .last_arrival = writer.last_seen.arrival,
+            .last_written = writer.last_seen.source_timestamp};
 }
 
 OpenedGroup describe(const StoreContext& store, const Group& group) {
