@@ -534,6 +534,13 @@ bool Delivery::on_writer_silence(const SourceWriter& writer,
     return has_opened;
 }
 
+void Delivery::on_group_opened(const ServedGroup& other, MonoTime now) {
+    for (auto& [guid, reader] : readers_) {
+        if (std::ranges::count(facts_.competing_groups(group_, reader), &other) != 0)
+            reader.settling.on_group_opened(scope(reader, now), other, key_.process);
+    }
+}
+
 void Delivery::on_writer_unconfined(const Guid& source, MonoTime now) {
     const auto has_source = [&](const ServedGroup* group) {
         return group->authors.contains(source) || group->has_writer_of(source);

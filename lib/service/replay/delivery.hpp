@@ -61,6 +61,8 @@ class Delivery {
     void on_writer_ended(const EndedWriter& ended, MonoTime now);
     // True: a window has opened.
     bool on_writer_silence(const SourceWriter& writer, const WriterSilence& silence, MonoTime now);
+    // The store has opened another group of the topic, with samples from an earlier run.
+    void on_group_opened(const ServedGroup& other, MonoTime now);
     // The source had seemed confined to this host, and its samples are now for other hosts too.
     void on_writer_unconfined(const Guid& source, MonoTime now);
     // `superseded` of the samples in the reader's window were dropped for the live one.

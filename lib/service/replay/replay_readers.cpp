@@ -14,6 +14,10 @@ void Replay::open(ServedGroup& group, Now now) {
     if (is_hidden) writers_.retract(group.meta.key);
     writers_.open(group, is_hidden);
     group.opened = now.mono;
+    if (!group.authors.empty()) {
+        for (Delivery* delivery : deliveries_.wake_topic(group.meta.key.topic))
+            delivery->on_group_opened(group, now.mono);
+    }
     match_all(group.meta.key.topic, &group, now);
 }
 

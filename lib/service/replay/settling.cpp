@@ -80,23 +80,40 @@ void Settling::start(const ReaderScope& scope, const GuidPrefix& process) {
     reached_ = scope.progress.arrival_at(scope.now);
     if (reader.is_just_found && reader.created_before != MonoTime::min())
         restore_unstored_groups(scope, process);
-    for (const ServedGroup* group : scope.competing_groups()) {
-        const Covered* const record =
-            scope.progress.find({group->replay.guid.entity, process}, reader.data.guid);
-        const bool is_back = reader.was_served_before() || reader.was_cut_off;
-        const Covered known = record != nullptr && is_back ? *record : Covered{};
-        has_record_ = has_record_ || record != nullptr;
-        autodisposing_.insert(known.autodisposing.begin(), known.autodisposing.end());
-        restore_order(scope, known);
-        for (const Guid& source : group->authors)
-            restore(scope, *group, source, known);
-        for (const auto& [guid, writer] : group->writers)
-            on_matched(scope, writer);
-    }
+    for (const ServedGroup* group : scope.competing_groups())
+        restore_group(scope, *group, process);
     // A window that was opened for another group has followed that group's depth.
     for (const auto& [guid, writer] : scope.group.writers) {
         if (pairs_.contains(guid) && scope.decider().has_windows() && pairs_.at(guid).is_active() &&
             !pairs_.at(guid).window().may_drop && keeps_too_little(writer, reader.rule))
+            open_discovery_window(scope, writer);
+    }
+}
+
+void Settling::restore_group(const ReaderScope& scope,
+                             const ServedGroup& group,
+                             const GuidPrefix& process) {
+    const LateReader& reader = scope.reader;
+    const Covered* const record =
+        scope.progress.find({group.replay.guid.entity, process}, reader.data.guid);
+    const bool is_back = reader.was_served_before() || reader.was_cut_off;
+    const Covered known = record != nullptr && is_back ? *record : Covered{};
+    has_record_ = has_record_ || record != nullptr;
+    autodisposing_.insert(known.autodisposing.begin(), known.autodisposing.end());
+    restore_order(scope, known);
+    for (const Guid& source : group.authors)
+        restore(scope, group, source, known);
+    for (const auto& [guid, writer] : group.writers)
+        on_matched(scope, writer);
+}
+
+// The windows of the group's writers were opened without knowledge of their stored samples.
+void Settling::on_group_opened(const ReaderScope& scope,
+                               const ServedGroup& group,
+                               const GuidPrefix& process) {
+    restore_group(scope, group, process);
+    for (const auto& [guid, writer] : group.writers) {
+        if (pairs_.contains(guid) && scope.decider().has_windows() && pairs_.at(guid).is_active())
             open_discovery_window(scope, writer);
     }
 }

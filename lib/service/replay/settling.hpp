@@ -16,6 +16,10 @@ class Settling {
     // --- the record that a restart of the daemon keeps
     // Takes the doubts from the reader's records, and opens its windows.
     void start(const ReaderScope& scope, const GuidPrefix& process);
+    // The store has opened a competing group only after start().
+    void on_group_opened(const ReaderScope& scope,
+                         const ServedGroup& group,
+                         const GuidPrefix& process);
     [[nodiscard]] Covered::Unconfirmed unconfirmed(const ReaderScope& scope) const;
     // See Covered::unordered_through.
     [[nodiscard]] Arrival unordered_through() const;
@@ -145,6 +149,9 @@ class Settling {
     // Null: the writer does not match the reader.
     [[nodiscard]] Pair* pair_with(const ReaderScope& scope, const SourceWriter& writer);
     [[nodiscard]] std::vector<Guid> empty_writers(const ReaderScope& scope) const;
+    void restore_group(const ReaderScope& scope,
+                       const ServedGroup& group,
+                       const GuidPrefix& process);
     void restore_unstored_groups(const ReaderScope& scope, const GuidPrefix& process);
     void restore_empty_writers(const ReaderScope& scope, const Covered& known);
     void restore_order(const ReaderScope& scope, const Covered& known);
