@@ -30,15 +30,16 @@ class RepeatCheck {
         const bool risks_unheard = may_overwrite_unheard(sample_, round_);
         if (daemon_sent_older())
             return sample_.arrival <= order_.sent_through || !(risks_missed || risks_unheard);
+        const bool may_risk_missed = risks_missed || has_disputed_miss();
         if (daemon_may_have_sent_older()) {
             // After a recent value of the daemon's, the reader has no unstored one left to lose.
             // Behind a failed link, the daemon's value is more likely the earlier of the two.
             const bool is_unlikely =
                 round_.input().gaps.is_behind_link || !is_in_interrupted_check();
             return order_.replayed.contains(series_) ||
-                   !(risks_missed || (risks_unheard && is_unlikely));
+                   !(may_risk_missed || (risks_unheard && is_unlikely));
         }
-        if (risks_missed || risks_unheard || has_disputed_order()) return false;
+        if (may_risk_missed || risks_unheard || has_disputed_order()) return false;
         return may_be_rejected() || writers_may_have_sent_older();
     }
 
@@ -148,6 +149,17 @@ class RepeatCheck {
             return other.id.writer != value_.id.writer && !have_one_clock(other, value_) &&
                    other.order.may_be_newer_than(value_.order);
         });
+    }
+
+    // The sample has arrived after a missed one, but its unverified timestamp is the earlier.
+    [[nodiscard]] bool has_disputed_miss() const {
+        const WriterClock clock = value_.order.clock;
+        return clock != WriterClock::local && clock != WriterClock::synchronized &&
+               !rule_.is_per_writer &&
+               std::ranges::any_of(round_.input().gaps.missed, [this](const OrderedValue& missed) {
+                   return missed.id.writer != value_.id.writer &&
+                          missed.order.may_be_newer_than(value_.order);
+               });
     }
 
     [[nodiscard]] bool writers_may_have_sent_older() const {
