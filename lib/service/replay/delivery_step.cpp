@@ -301,7 +301,9 @@ void Delivery::note_sibling_gaps(LateReader& reader, MonoTime now) const {
     request.missed_at_siblings.clear();
     for (const auto& [guid, sibling] : readers_) {
         if (!is_reached(sibling, reader) || sibling.rule.kind == OrderingRule::Kind::log) continue;
-        if (after(sibling.appeared, Timing::endpoint_discovery) < reader.appeared)
+        // After an outage or a restart, an old and a new reader appear together.
+        if (after(sibling.appeared, Timing::endpoint_discovery) < reader.appeared ||
+            (sibling.was_served_before() && !reader.was_served_before()))
             request.reaches_older_sibling = true;
         std::ranges::copy(missed_values(scope(sibling, now)),
                           std::back_inserter(request.missed_at_siblings));
