@@ -52,6 +52,8 @@ Reachability::Step Reachability::step(
         if (peer.unanswered > probes_before_outage) peer.last_unreachable = now;
         if (peer.unanswered == probes_before_outage + 1)
             result.outages.emplace_back(participant, *heard);
+        if (peer.unanswered == probes_before_short_outage + 1)
+            result.short_outages.emplace_back(participant, *heard);
         result.probes.push_back(participant);
         due_.set(
             participant,

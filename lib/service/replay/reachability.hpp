@@ -46,6 +46,8 @@ class Reachability {
         std::vector<Answer> answers;
         // The participants that have just become unreachable, and when they were last heard.
         std::vector<std::pair<GuidPrefix, MonoTime>> outages;
+        // Likewise those whose silence has just become a short outage.
+        std::vector<std::pair<GuidPrefix, MonoTime>> short_outages;
     };
     // `last_heard` returns nothing for a participant that is gone.
     [[nodiscard]] Step step(

@@ -347,6 +347,12 @@ void Replay::tick_probes(Now now) {
             if (delivery.on_reader_answered(reader, outage, now.mono)) deliveries_.wake(delivery);
         }
     }
+    for (const auto& [participant, since] : step.short_outages) {
+        for (const auto& [reader, key] : deliveries_.of_participant(participant)) {
+            deliveries_.find(key)->settling(reader).on_probes_missed(since);
+            deliveries_.wake(*deliveries_.find(key));
+        }
+    }
     for (const auto& [participant, since] : step.outages) {
         for (const auto& [reader, key] : deliveries_.of_participant(participant)) {
             deliveries_.find(key)->settling(reader).on_reader_silent(since);

@@ -208,7 +208,11 @@ Covered::Unconfirmed Settling::unconfirmed(const ReaderScope& scope) const {
     const auto note = std::bind_front(note_unconfirmed, std::ref(sources));
     if (silent_since_ != MonoTime::max()) note(Guid{}, scope.progress.arrival_at(silent_since_));
     // The daemon may go down before its probes show that the reader's link has failed.
-    if (!scope.reader.location.is_on_this_machine()) note(scope.reader.data.guid, reached_);
+    if (!scope.reader.location.is_on_this_machine()) {
+        note(scope.reader.data.guid, reached_);
+        if (missing_since_ != MonoTime::max())
+            note(Guid{}, scope.progress.arrival_at(missing_since_));
+    }
     // A reader that has returned may have the samples of its absence from their writers.
     if (const Arrival left = scope.reader.request.left_at; left != store::max_arrival)
         note(Guid{}, left);
@@ -393,7 +397,7 @@ void Settling::on_end(const ReaderScope& scope, const EndedWriter& ended) {
 
 bool Settling::on_reader_answered(const ReaderScope& scope, std::optional<Outage> outage) {
     const std::map<Guid, MonoTime> ended = std::exchange(ended_, {});
-    silent_since_ = MonoTime::max();
+    silent_since_ = missing_since_ = MonoTime::max();
     const bool is_long = outage && outage->is_long();
     if (outage && !is_long) note_short_outage(scope, *outage);
     for (const auto& [source, heard] : ended) {

@@ -32,6 +32,10 @@ class Settling {
     void on_matched(const ReaderScope& scope, const SourceWriter& writer);
     void on_answer(const Guid& writer, SequenceRange held, MonoTime now);
     void on_end(const ReaderScope& scope, const EndedWriter& ended);
+    // The reader's silence is no outage yet, but the daemon may not live to see how it ends.
+    void on_probes_missed(MonoTime since) {
+        missing_since_ = std::min(missing_since_, since - Timing::round_trip);
+    }
     void on_reader_silent(MonoTime since) {
         silent_since_ = std::min(silent_since_, since - Timing::round_trip);
     }
@@ -192,7 +196,8 @@ class Settling {
     SeriesFilter replayed_series_;         // `replayed_`, and the series of the daemon's last run
     MonoTime last_exit_{MonoTime::min()};  // of a writer that matched the reader
     MonoTime silent_since_{MonoTime::max()};
-    MonoTime outage_until_{MonoTime::max()};  // see Outage::until
+    MonoTime missing_since_{MonoTime::max()};  // see on_probes_missed()
+    MonoTime outage_until_{MonoTime::max()};   // see Outage::until
     bool has_record_{false};
     bool was_served_earlier_{false};  // the reader has values from an earlier run of the daemon
     // The reader was reachable for the arrivals up to this one. It lags, to spare the disk.
