@@ -117,9 +117,14 @@ bool is_succeeded(const PublisherLife& earlier,
     const auto is_published_again = [&](const auto& frame) {
         return std::ranges::any_of(others, [&](const PublisherLife* other) {
             const auto same = other->publisher.order_of(frame.first);
+            const WriteOrder own = *old.order_of(frame.first);
+            if (!same || !same->is_newer_than(own)) return false;
+            // The next sample of a live remote publisher can still verify its earlier timestamp.
+            if (other->publisher.is_live() && !other->publisher.location.is_local &&
+                own.may_be_newer_than(*same))
+                return false;
             // A confined publisher's frame does not reach the readers on other hosts.
-            return same && same->is_newer_than(*old.order_of(frame.first)) &&
-                   serves_same_readers(old, other->publisher) &&
+            return serves_same_readers(old, other->publisher) &&
                    !are_across_bridge(old, other->publisher) &&
                    (old.location.is_confined || !other->publisher.location.is_confined);
         });
