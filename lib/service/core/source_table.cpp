@@ -25,6 +25,13 @@ void note_downtime(PublisherLife& life, const GroupKey& key) {
     if (publisher.is_live() || has_unstored_exit) life.was_live_before_start = true;
 }
 
+// See PublisherLife::restarted_at.
+void restore_restart_time(PublisherLife& life, const store::KnownWriter& writer) {
+    const Arrival restarted_after = life.publisher.restarted_after;
+    if (restarted_after != 0 && restarted_after < writer.last_arrival && !life.restarted_at.valid())
+        life.restarted_at = writer.last_written;
+}
+
 }  // namespace
 
 // --- rows
@@ -117,10 +124,8 @@ void SourceTable::on_group_opened(ServedGroup& group, const store::OpenedGroup& 
         const Publisher& known = of(writer.source_writer);
         if (known.endpoint != Guid{} && known.restarted_after < writer.restarted_after)
             on_restarted(writer.source_writer, writer.restarted_after);
-        if (known.restarted_after != 0 && known.restarted_after < writer.last_arrival) {
-            Timestamp& restarted_at = lives_.at(writer.source_writer).restarted_at;
-            if (!restarted_at.valid()) restarted_at = writer.last_written;
-        }
+        if (contains(writer.source_writer))
+            restore_restart_time(lives_.at(writer.source_writer), writer);
     }
     for (const Guid& source : group.authors) {
         const bool is_new = !contains(source);

@@ -123,6 +123,28 @@ bool was_live_with(const PublisherLife& life, const LateReader& reader) {
             life.ended > since);
 }
 
+// Another live writer of the topic on the same host can verify a clock that is not ahead.
+WriterClock verified_clock(WriterClock own,
+                           const SourceTable& sources,
+                           const ServedGroup& group,
+                           const Publisher& publisher) {
+    const bool is_verified =
+        own == WriterClock::not_ahead && publisher.is_live() &&
+        sources.has_synchronized_writer(group.meta.key.topic, publisher.location);
+    return is_verified ? WriterClock::synchronized : own;
+}
+
+// For an ended writer: it has a history, and the daemon learned of its end after the reader's
+// start.
+bool is_noticed_late(const ServedGroup& group,
+                     const Guid& source,
+                     const PublisherLife& life,
+                     const LateReader& reader) {
+    const MonoTime noticed = std::min(life.probed, life.removed);
+    return noticed != MonoTime::max() && noticed > reader.present_since &&
+           may_keep_history(group, source);
+}
+
 // A crash on another host is known only to within the publisher's lease. Meanwhile an outage may
 // have hidden a new reader there.
 bool may_have_met_before_crash(const PublisherLife& life, const LateReader& reader) {
@@ -599,9 +621,7 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
     const PublisherLife& life = from_.publishers.life_of(source);
     const Publisher& publisher = life.publisher;
     WriterState result = recorded_state(group, publisher, reader);
-    if (result.clock == WriterClock::not_ahead && publisher.is_live() &&
-        from_.publishers.has_synchronized_writer(group.meta.key.topic, publisher.location))
-        result.clock = WriterClock::synchronized;
+    result.clock = verified_clock(result.clock, from_.publishers, group, publisher);
 
     // Is the writer live?
     const auto* owner = from_.writers.participants().find(source.prefix);
@@ -615,9 +635,7 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
 
     // What may the reader have from the writer itself?
     result.is_heard = was_live_with(life, reader);
-    const MonoTime noticed = std::min(life.probed, life.removed);
-    result.is_end_noticed_late = result.has_ended && noticed != MonoTime::max() &&
-                                 noticed > reader.present_since && may_keep_history(group, source);
+    result.is_end_noticed_late = result.has_ended && is_noticed_late(group, source, life, reader);
     result.is_outlived = reader.rule.is_one_map &&
                          is_outlived(life, from_.publishers.lives_on(group.meta.key), reader);
     // The program is back, but its run from before the daemon's start has ended unseen.
