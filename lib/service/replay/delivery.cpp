@@ -536,7 +536,8 @@ bool Delivery::on_writer_silence(const SourceWriter& writer,
 
 void Delivery::on_group_opened(const ServedGroup& other, MonoTime now) {
     for (auto& [guid, reader] : readers_) {
-        if (std::ranges::count(facts_.competing_groups(group_, reader), &other) != 0)
+        if (reader.wants_history() &&
+            std::ranges::count(facts_.competing_groups(group_, reader), &other) != 0)
             reader.settling.on_group_opened(scope(reader, now), other, key_.process);
     }
 }
