@@ -37,17 +37,6 @@ void count_oversized(ServedGroup& group, const Guid& source, SequenceRange numbe
     count.last = numbers.last;
 }
 
-// A new group's first samples can arrive before its type. Another group may know that type's keys.
-const types::KeyPlan* key_plan_for(const ServedGroup& group, const ServedGroups& groups) {
-    if (group.types.key_plan) return &*group.types.key_plan;
-    if (group.types.state != GroupType::State::asked) return nullptr;
-    for (const ServedGroup* other : groups.of_topic(group.meta.key.topic)) {
-        if (other->meta.key.type == group.meta.key.type && other->types.key_plan)
-            return &*other->types.key_plan;
-    }
-    return nullptr;
-}
-
 // Whether the sample may be from before its source restarted the sequence numbers.
 bool may_precede_restart(const ServedGroup& group,
                          const PublisherLife& life,
@@ -369,9 +358,9 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
 }
 
 void Recorder::note_live(ServedGroup& group, const SetMember& sample, bool is_late) {
-    const types::KeyPlan* const plan = key_plan_for(group, context_.groups);
-    const auto key = plan != nullptr ? types::find_key(*plan, sample.meta, sample.payload.view())
-                                     : sample.meta.key;
+    const auto& plan = group.types.key_plan;
+    const auto key =
+        plan ? types::find_key(*plan, sample.meta, sample.payload.view()) : sample.meta.key;
     live_.push_back({&group,
                      sample.meta.id,
                      store::instance_number(group.meta.key.keyed, key),

@@ -47,6 +47,16 @@ bool has_type(const discovery::EndpointData& endpoint, const types::TypeId& mini
     return theirs && theirs->minimal == minimal;
 }
 
+// Another group of the topic that has the description with these hashes.
+const ServedGroup* group_with_type(const ServedGroups& groups, const ServedGroup& group, const types::TypeInformation& wanted) {
+    for (const ServedGroup* other : groups.of_topic(group.meta.key.topic)) {
+        if (other->types.state != GroupType::State::known) continue;
+        const auto known = information_of(*other);
+        if (known && known->minimal == wanted.minimal && known->complete == wanted.complete) return other;
+    }
+    return nullptr;
+}
+
 }  // namespace
 
 void GroupTypes::on_group_opened(ServedGroup& group, Now now) {
@@ -72,6 +82,9 @@ void GroupTypes::on_writer_found(ServedGroup& group,
     // A group that began with a writer that describes no type takes the first one that does.
     if (!information_of(group)) group.meta.qos.type_information = writer.qos.type_information;
     if (information_of(group)->minimal != theirs->minimal) return;
+    // The writer's first samples need their keys at once, and it may end before it answers.
+    if (const ServedGroup* other = group_with_type(context_.groups, group, *theirs))
+        return describe(group, group.meta.qos.type_information, other->meta.type_objects);
     types.of_reader = false;
     begin(group, *theirs, writer.guid.prefix, now);
 }
