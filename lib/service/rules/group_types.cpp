@@ -48,11 +48,14 @@ bool has_type(const discovery::EndpointData& endpoint, const types::TypeId& mini
 }
 
 // Another group of the topic that has the description with these hashes.
-const ServedGroup* group_with_type(const ServedGroups& groups, const ServedGroup& group, const types::TypeInformation& wanted) {
+const ServedGroup* group_with_type(const ServedGroups& groups,
+                                   const ServedGroup& group,
+                                   const types::TypeInformation& wanted) {
     for (const ServedGroup* other : groups.of_topic(group.meta.key.topic)) {
         if (other->types.state != GroupType::State::known) continue;
         const auto known = information_of(*other);
-        if (known && known->minimal == wanted.minimal && known->complete == wanted.complete) return other;
+        if (known && known->minimal == wanted.minimal && known->complete == wanted.complete)
+            return other;
     }
     return nullptr;
 }
