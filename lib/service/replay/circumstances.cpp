@@ -75,6 +75,13 @@ MonoTime link_until(const ReaderScope& scope) {
     return is_cut_off ? after(scope.now, Timing::periodic_repair) : reader.link_settles;
 }
 
+// A reader may find the writers behind a link that has just returned before the daemon does.
+MonoTime remote_writers_until(const ReaderScope& scope) {
+    if (scope.reader.location.is_confined) return MonoTime::min();
+    return after(std::min(scope.facts.link_returned(), scope.reader.waiting_since),
+                 Timing::periodic_repair);
+}
+
 // Whether the lease of a silent writer may have ended at the reader, which then has disposed its
 // instances. Only its end here, or its answer, shows how to send its values.
 bool may_have_autodisposed(const ReaderScope& scope) {
@@ -169,15 +176,12 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
     const bool keeps_last = reader.rule.kind != OrderingRule::Kind::log && !reader.is_daemon();
     if (keeps_last && !wants_newest(group, reader) && order.sent.empty())
         result.new_writers_until = announcements_until(scope);
-    // A reader may find a live publisher behind a returning link before the daemon does.
-    if (may_be_outdated && group.policy.is_cover() && !is_resend && !reader.location.is_confined)
-        result.returning_until =
-            std::max(result.returning_until,
-                     after(std::min(scope.facts.link_returned(), reader.waiting_since),
-                           Timing::periodic_repair));
     const bool ends_with_newest = keeps_last && (is_resend || reader.was_cut_off);
-    if ((sends_value || ends_with_newest) && order.sent.empty())
-        result.returning_until = std::max(result.returning_until, link_until(scope));
+    const bool awaits_links = (sends_value || ends_with_newest) && order.sent.empty();
+    if (awaits_links) result.returning_until = std::max(result.returning_until, link_until(scope));
+    // Such a resend, and the first round of crash cover, also wait for the writers' links.
+    if (is_resend ? awaits_links : may_be_outdated && group.policy.is_cover())
+        result.returning_until = std::max(result.returning_until, remote_writers_until(scope));
     if (is_resend && !(has_lacks && group.policy.is_cover())) return result;
 
     // The reader's first samples, and all of crash cover, also wait for the topic's rule.
