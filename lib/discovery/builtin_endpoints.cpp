@@ -64,6 +64,13 @@ void BuiltinEndpoints::repeat(GuidPrefix prefix, MonoTime now, rtps::Outbox& out
     }
 }
 
+void BuiltinEndpoints::resume(GuidPrefix prefix, MonoTime now) {
+    for (BuiltinTopic& topic : topics_) {
+        topic.reader.resume({prefix, topic.writer.id()}, now);
+        topic.writer.resume(prefix, now);
+    }
+}
+
 void BuiltinEndpoints::match(GuidPrefix prefix,
                              const Remote& remote,
                              std::uint32_t endpoints,

@@ -48,6 +48,9 @@ class BuiltinEndpoints {
     // Our writers begin anew with it where it has not acknowledged everything.
     void repeat(GuidPrefix prefix, MonoTime now, rtps::Outbox& outbox);
 
+    // For ParticipantReturned.
+    void resume(GuidPrefix prefix, MonoTime now);
+
     // Whether a submessage with these entity ids belongs here (a reader id of 0 counts by its
     // writer).
     [[nodiscard]] bool concerns(EntityId reader, EntityId writer) const;

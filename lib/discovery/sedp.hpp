@@ -75,6 +75,8 @@ class Sedp {
     void change_participant(const ParticipantData& data, MonoTime now, rtps::Outbox& outbox);
     // Its endpoints are gone with it: a Lost event for each.
     void remove_participant(GuidPrefix prefix, LossReason reason);
+    // For ParticipantReturned.
+    void resume(GuidPrefix prefix, MonoTime now) { endpoints_.resume(prefix, now); }
 
     // Announces an own writer or reader, or its changed QoS; returns the number of the
     // announcement. Only `audience` learns of the endpoint. Readers are announced to Fast DDS

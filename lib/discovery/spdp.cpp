@@ -482,6 +482,8 @@ void Spdp::renew(
     if (found == participants_.end()) return;
     RemoteParticipant& remote = found->second;
     if (remote.confirmed) remote.silence.note(remote.heard, now);
+    if (now > after(remote.heard, ParticipantReturned::shortest_silence))
+        events_.emplace_back(ParticipantReturned{prefix});
     remote.heard = std::max(remote.heard, now);
     if (came_from != nullptr) follow_path(remote, *came_from, now);
     const bool knows_us_now =

@@ -99,6 +99,12 @@ struct ParticipantLost {
 struct ParticipantReachesUs {
     GuidPrefix prefix;
 };
+// A participant is heard again within its lease, after a silence in which endpoints may have used
+// up their retries.
+struct ParticipantReturned {
+    static constexpr Duration shortest_silence = std::chrono::seconds{10};
+    GuidPrefix prefix;
+};
 // Somebody else announces itself as this very participant, and can be reached there: a copy of what
 // we are stored in, most likely. Peers take one of the two for the other.
 struct TwinFound {
@@ -114,6 +120,7 @@ using SpdpEvent = std::variant<ParticipantFound,
                                ParticipantChanged,
                                ParticipantLost,
                                ParticipantReachesUs,
+                               ParticipantReturned,
                                TwinFound,
                                MalformedAnnouncement,
                                LimitReached>;

@@ -50,6 +50,8 @@ class TypeLookup {
     void add_participant(const ParticipantFound& found, MonoTime now, rtps::Outbox& outbox);
     void change_participant(const ParticipantData& data, MonoTime now, rtps::Outbox& outbox);
     void remove_participant(GuidPrefix prefix);
+    // For ParticipantReturned.
+    void resume(GuidPrefix prefix, MonoTime now) { endpoints_.resume(prefix, now); }
 
     // Asks `peer` for these types. Each id comes back once, in TypesReceived or TypesUnavailable;
     // an id that is being waited for from that peer is not asked for again. Sent by the next

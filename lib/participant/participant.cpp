@@ -542,7 +542,9 @@ void Participant::collect_events() {
                     sedp_.remove_participant(found.prefix, found.reason);
                     type_lookup_.remove_participant(found.prefix);
                 }
-                if constexpr (!std::is_same_v<T, discovery::UnprovenAnnouncement>)
+                if constexpr (std::is_same_v<T, discovery::ParticipantReturned>)
+                    resume(found.prefix);
+                else if constexpr (!std::is_same_v<T, discovery::UnprovenAnnouncement>)
                     events_.emplace_back(std::move(found));
             },
             *event);

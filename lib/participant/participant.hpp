@@ -374,6 +374,7 @@ class Participant {
                   bool stays_on_host = false);
     void announce_aliases(const ReaderAliases::Key& key, const std::vector<EntityId>& announced);
     void retract_hidden_readers(const GuidPrefix& peer);
+    void resume(const GuidPrefix& peer);  // for discovery::ParticipantReturned
     void note_alias_match(const Guid& writer, const wire::Heartbeat& heartbeat);
     // The writer's port is closed. True if a goodbye may still come through a discovery server.
     [[nodiscard]] bool may_have_exited(const Guid& writer, Probe& probe);

@@ -302,6 +302,17 @@ void Participant::tell_pause(const Guid& writer) {
     source->reader->reliable->pause(writer, paused_ || source->paused, last_input_);
 }
 
+void Participant::resume(const GuidPrefix& peer) {
+    sedp_.resume(peer, last_input_);
+    type_lookup_.resume(peer, last_input_);
+    if (own_writer_) own_writer_->resume(peer, last_input_);
+    for (const auto& [writer, source] : writers_) {
+        if (writer.prefix != peer) continue;
+        IngestReader* const reader = reader_of(writer);
+        if (reader != nullptr && reader->reliable) reader->reliable->resume(writer, last_input_);
+    }
+}
+
 void Participant::receive_again(const Guid& writer,
                                 std::optional<SequenceNumber> after,
                                 MonoTime now) {

@@ -168,6 +168,9 @@ class StatefulReader {
     // is 0, so it is probed with that base (fact sheet 6.2).
     void probe(const Guid& writer, MonoTime now, Outbox& outbox);
 
+    // The writer is reachable again: unanswered requests no longer count towards their limits.
+    void resume(const Guid& writer, MonoTime now);
+
     // Sends what is due: pre-emptive ACKNACKs, repeated requests. Gives up what was asked for too
     // often, which may make others deliverable.
     void tick(MonoTime now, Outbox& outbox, std::vector<ReceivedSample>& out);

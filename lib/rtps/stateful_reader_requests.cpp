@@ -134,6 +134,15 @@ void StatefulReader::probe(const Guid& writer, MonoTime now, Outbox& outbox) {
     known->answered_at = now;
 }
 
+// A writer sends no HEARTBEAT for samples that this reader's earlier run has acknowledged.
+void StatefulReader::resume(const Guid& writer, MonoTime now) {
+    Writer* known = find(writer);
+    if (known == nullptr) return;
+    known->preemptive_sent = 0;
+    known->unanswered = 0;
+    schedule(*known, now);
+}
+
 void StatefulReader::note_request(Writer& writer, const Plan& plan, MonoTime now) {
     SequenceNumber highest = plan.repeats ? SequenceNumber{0} : writer.asked_through;
     if (plan.numbers.num_bits != 0) {

@@ -245,6 +245,13 @@ void StatefulWriter::on_nack_frag(const Guid& reader,
     send_heartbeat(proxy, false, outbox);
 }
 
+void StatefulWriter::resume(const GuidPrefix& participant, MonoTime now) {
+    for (auto& [guid, reader] : readers_) {
+        if (guid.prefix == participant && std::exchange(reader.unanswered, 0) != 0)
+            schedule(reader, now);
+    }
+}
+
 void StatefulWriter::tick(MonoTime now, Outbox& outbox) {
     if (!unsent_ && now < earliest_) return;
     const bool news = std::exchange(unsent_, false);

@@ -141,6 +141,9 @@ class StatefulWriter {
     // A HEARTBEAT that the reader has to answer, whatever it has acknowledged.
     void ask(const Guid& reader, Outbox& outbox);
 
+    // The participant is reachable again: its readers get HEARTBEATs, also beyond the limit.
+    void resume(const GuidPrefix& participant, MonoTime now);
+
     // Sends new changes and due HEARTBEATs.
     void tick(MonoTime now, Outbox& outbox);
     // When to call tick() next: MonoTime::min() for at once, MonoTime::max() for never. Constant

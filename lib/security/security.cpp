@@ -114,6 +114,8 @@ bool Security::on_event(const discovery::SpdpEvent& event, MonoTime now) {
         secure_spdp.add_participant(*found, now, parts_.outbox);
     } else if (const auto* changed = std::get_if<discovery::ParticipantChanged>(&event)) {
         secure_spdp.change_participant(changed->data, now, parts_.outbox);
+    } else if (const auto* returned = std::get_if<discovery::ParticipantReturned>(&event)) {
+        secure_spdp.resume(returned->prefix, now);
     } else if (const auto* lost = std::get_if<discovery::ParticipantLost>(&event)) {
         secure_spdp.remove_participant(lost->prefix);
         peers_.on_lost(lost->prefix, now);

@@ -419,6 +419,19 @@ TEST_CASE("the gap before the next announcement does not hide an outage") {
     CHECK(hear_after(3s) == 3s);
 }
 
+TEST_CASE("a participant has returned after an outage, but not between its announcements") {
+    Bench bench;
+    bench.announce(peer(2, 20));
+    const auto returns_after = [&](Duration gap) {
+        bench.advance(gap);
+        bench.spdp.renew(prefix_of(2), bench.now);
+        return bench.events_of<ParticipantReturned>().size();
+    };
+    CHECK(returns_after(8s) == 0);
+    CHECK(returns_after(15s) == 1);
+    CHECK(returns_after(3s) == 0);
+}
+
 TEST_CASE("any message renews the lease") {
     Bench bench;
     bench.announce(peer(2, 10));

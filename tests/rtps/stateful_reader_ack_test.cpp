@@ -187,6 +187,19 @@ TEST_CASE("pre-emptive ACKNACKs to a writer that never answers come to an end") 
     CHECK(r.reader.next_deadline() == MonoTime::max());
 }
 
+TEST_CASE("requests that an outage has used up start again when the writer is reachable") {
+    ReaderUnderTest r;
+    const bool has_announced = GENERATE(false, true);
+    if (has_announced) r.heartbeat(1, 1);
+    r.run_until(r.now + 1h);
+    std::ignore = r.sent();
+    REQUIRE(r.reader.next_deadline() == MonoTime::max());
+
+    r.reader.resume(r.writer, r.now);
+    r.run_until(r.now + 1h);
+    CHECK(r.sent().acknacks.size() == (has_announced ? 20 : 30));
+}
+
 TEST_CASE(
     "a pre-emptive ACKNACK has base 0 for some, and both bases when they may know the reader") {
     const VendorId writers = GENERATE(vendor::eprosima, vendor::rti);

@@ -112,6 +112,18 @@ TEST_CASE("HEARTBEATs to a silent reader slow down and end; it is heard again la
     CHECK(w.sent().order == "DH");
 }
 
+TEST_CASE("HEARTBEATs that an outage has used up start again when the reader is reachable") {
+    WriterUnderTest w;
+    w.add(1);
+    w.match();
+    w.run_until(w.now + 1h);
+    std::ignore = w.sent();
+
+    w.writer.resume(remote_reader().prefix, w.now);
+    w.run_until(w.now + 1h);
+    CHECK(w.sent().heartbeats.size() == 60);
+}
+
 TEST_CASE("when everything is acknowledged one final HEARTBEAT follows, then silence") {
     WriterUnderTest w;
     w.add(1);
