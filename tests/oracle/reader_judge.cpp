@@ -415,17 +415,20 @@ class ReaderJudge {
         return takes_history() && std::ranges::any_of(model_.outcome.daemon_down, loses_sample);
     }
 
-    // Likewise the reader's link failed, and a writer beside the reader may have written unheard.
-    [[nodiscard]] bool is_repeat_cut_off(const Sample& older, std::size_t newer) const {
+    // The end of an outage of the reader's link that has prevented the repeat behind that value.
+    [[nodiscard]] std::optional<Time> outage_before_repeat(const Sample& older) const {
         const Period repair{
             older.at - model_.scenario.link_delay,
             older.at + delivery_time + 4 * model_.scenario.link_delay + wait_for_crashed(older.at)};
-        const auto begins_then = [&](const Period& down) {
-            return repair.overlaps({down.from, down.from});
-        };
-        return reader_.is_remote && takes_history() &&
-               std::ranges::any_of(model_.outcome.link_down, begins_then) &&
-               may_have_missed_newer(newer);
+        for (const Period& down : model_.outcome.link_down) {
+            if (reader_.is_remote && repair.overlaps({down.from, down.from})) return down.to;
+        }
+        return std::nullopt;
+    }
+
+    // The reader's link failed then, and a writer beside the reader may have written unheard.
+    [[nodiscard]] bool is_repeat_cut_off(const Sample& older, std::size_t newer) const {
+        return takes_history() && outage_before_repeat(older) && may_have_missed_newer(newer);
     }
 
     // The end of a downtime that has prevented the repeat behind the daemon's older value.
@@ -449,6 +452,7 @@ class ReaderJudge {
 
     // The missed value was written between the daemon's older value and the repeat that this needs.
     // Nothing tells the daemon whether the reader has got it, and without it the repeat is due.
+    // After an outage of the link the reader probably has, but its key is unknown.
     [[nodiscard]] bool is_written_before_repeat(const Sample& repeat, std::size_t missed) const {
         const Time repair = 2 * delivery_time + 4 * model_.scenario.link_delay;
         bool had_value = false;
@@ -459,7 +463,9 @@ class ReaderJudge {
                 one.at >= model_.written(missed) + model_.scenario.link_delay)
                 return false;
             const bool is_interrupted =
-                model_.written(missed) - delivery_time < restart_before_repeat(one);
+                model_.written(missed) - delivery_time < restart_before_repeat(one) ||
+                (topic_.keys != 0 &&
+                 model_.written(missed) - delivery_time < outage_before_repeat(one));
             // The daemon cannot know whether a value that was written at the same time came first.
             if (is_interrupted &&
                 std::chrono::abs(model_.written(repeat.operation) - one.at) < delivery_time)

@@ -98,6 +98,19 @@ void add_missed(const ReaderScope& scope,
     values.push_back({last, {rank, written, WriterClock::local, by_later}});
 }
 
+// See StoreGaps::is_missed_beside_reader.
+bool is_missed_beside_reader(const ReaderScope& scope) {
+    const LateReader& reader = scope.reader;
+    const auto is_beside = [&](const MissedSamples::Entry& missed) {
+        return missed.location.host == reader.location.host &&
+               reader.overwritable_since() <= missed.noticed.mono;
+    };
+    return !reader.location.is_on_this_machine() &&
+           std::ranges::any_of(scope.competing_groups(), [&](const ServedGroup* group) {
+               return std::ranges::any_of(group->missed.all(), is_beside);
+           });
+}
+
 class DurabilityDecider final : public Decider {
     OrderingRule ordering(const ServedGroup& group, const LateReader& reader) const override {
         OrderingRule rule = ordering_by_qos(group, reader.data);
@@ -117,6 +130,7 @@ class DurabilityDecider final : public Decider {
     }
     StoreGaps gaps(const ReaderScope& scope) const override {
         return {.missed = missed_values(scope),
+                .is_missed_beside_reader = is_missed_beside_reader(scope),
                 .has_unrecorded_writer = newest_value_wins(scope.group) &&
                                          scope.facts.has_unseen_writer(scope.reader, false),
                 .evictable = evictable_sources(scope)};

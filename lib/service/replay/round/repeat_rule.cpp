@@ -29,7 +29,8 @@ class RepeatCheck {
         if (round_.follows_chosen(sample_)) return true;
         const bool risks_unheard = may_overwrite_unheard(sample_, round_);
         if (daemon_sent_older())
-            return sample_.arrival <= order_.sent_through || !(risks_missed || risks_unheard);
+            return (sample_.arrival <= order_.sent_through && !was_replaced_in_outage()) ||
+                   !(risks_missed || risks_unheard);
         const bool may_risk_missed = risks_missed || has_disputed_miss();
         if (daemon_may_have_sent_older()) {
             // After a recent value of the daemon's, the reader has no unstored one left to lose.
@@ -46,7 +47,8 @@ class RepeatCheck {
     // For a sample that needs_repeat() has declined.
     [[nodiscard]] bool is_withheld() const {
         if (!is_exposed()) return false;
-        return (is_in_interrupted_check() && daemon_may_have_sent_older()) ||
+        return (was_replaced_in_outage() && daemon_sent_older()) ||
+               (is_in_interrupted_check() && daemon_may_have_sent_older()) ||
                (may_overwrite_unheard(sample_, round_) && writers_may_have_sent_older());
     }
 
@@ -103,6 +105,14 @@ class RepeatCheck {
         OrderedValue as_written = sent;
         as_written.is_dispose = last->second.lifecycle != Lifecycle::data;
         return rule_.needs_repeat(value_, sent) || rule_.needs_repeat(value_, as_written);
+    }
+
+    // The daemon's value has arrived before an outage, and a writer beside the reader has written
+    // a missed one. Only without a key is that value known to be of the same instance.
+    [[nodiscard]] bool was_replaced_in_outage() const {
+        return order_.sent_through != store::max_arrival &&
+               round_.input().gaps.is_missed_beside_reader &&
+               sample_.instance == store::unkeyed_instance;
     }
 
     // The daemon no longer knows which values it has sent. The reader of a log keeps them all, so

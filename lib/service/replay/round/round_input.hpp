@@ -116,6 +116,7 @@ struct StoreGaps {
     std::vector<SampleId> unstored{};
     // Samples that no writer holds any more. Their instances are unknown; see MissedSamples.
     std::vector<OrderedValue> missed{};
+    bool is_missed_beside_reader{false};  // one of them was written on a remote reader's own host
     // A writer that ended unseen may have replaced the values up to this arrival. 0: none.
     Arrival unheard_after{0};
     bool is_behind_link{false};         // that writer was cut off together with the reader
