@@ -45,6 +45,13 @@ bool needs_tail(const LateReader& reader, const Siblings& readers) {
            std::ranges::any_of(reader.round.input().shares, is_relayed);
 }
 
+// A sibling that waits for a publisher's first map would buffer the resend, and deliver it behind
+// that map. Only the correction of an older value is too urgent to wait.
+bool waits_for_first_rounds(const LateReader* reader) {
+    return reader->shares_position() && reader->request.is_resend_only &&
+           reader->settling.round_doubts().order.sent.empty();
+}
+
 // The later arrivals may be newer than what the reader is sent, although no verdict has shown that.
 // Repeats are the newest values, and the tail is not compared with other writers' values.
 Arrival unjudged_newer_after(const LateReader& reader) {
@@ -255,6 +262,7 @@ Wait Delivery::waits_for(const LateReader& reader, MonoTime now) const {
 MonoTime Delivery::start_ready(Now now) {
     std::vector<LateReader*> ready;
     bool any_waits = std::ranges::any_of(readers_, blocks_siblings, &Siblings::value_type::second);
+    bool awaits_map = false;
     MonoTime due = MonoTime::max();
     MonoTime sibling_timeout = MonoTime::max();
     for (LateReader* reader : readers_in(State::waiting)) {
@@ -275,7 +283,7 @@ MonoTime Delivery::start_ready(Now now) {
         if (const Waiting waiting = wait_and_probe(*reader, known, now.mono);
             waiting.reason != Wait::nothing) {
             // A publisher that has given a sibling no map in time is not awaited again.
-            any_waits = any_waits || waiting.reason != Wait::first_map;
+            (waiting.reason == Wait::first_map ? awaits_map : any_waits) = true;
             due = std::min(due, waiting.until);
             continue;
         }
@@ -284,6 +292,7 @@ MonoTime Delivery::start_ready(Now now) {
         sibling_timeout =
             std::min(sibling_timeout, after(since, context_.timing().sibling_readers));
     }
+    if (awaits_map) std::erase_if(ready, waits_for_first_rounds);
     if (ready.empty()) return due;
     if (any_waits && ready.front()->shares_position() && now.mono < sibling_timeout)
         return std::min(due, sibling_timeout);

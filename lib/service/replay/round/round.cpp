@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <limits>
+#include <tuple>
 
 namespace durability::service {
 
@@ -41,6 +42,7 @@ void Round::survey(std::span<const store::ListedSample> page, bool is_own) {
         if (is_own && input_.is_requested && is_value(sample)) contested_.survey(sample, input_);
         const Guid& source = sample.id.writer;
         if (!compares || is_postponed(source)) continue;
+        note_numbering(sample);
         if (writer(source).autodisposes_after.value != 0 && sample.lifecycle == Lifecycle::data)
             autodisposed_values_[{source, sample.instance}] = sample.arrival;
         if (!is_value(sample)) continue;
@@ -107,7 +109,14 @@ void Round::note_overwritten(const std::map<Guid, store::ReplacedInstances>& sou
     }
 }
 
+void Round::note_numbering(const store::ListedSample& sample) {
+    if (!input_.rule.drops_older() || precedes_restart(sample)) return;
+    auto& highest = highest_numbers_[sample.id.writer];
+    highest = std::max(highest, {sample.id.number, sample.source_timestamp});
+}
+
 void Round::note_chosen(const store::ListedSample& sample) {
+    note_numbering(sample);
     if ((input_.ends_with_repeats() || input_.gaps.unheard_after != 0) && is_value(sample))
         chosen_[input_.rule.series_of(sample.instance, sample.id.writer)] = value_of(sample);
     // Under KEEP_LAST, a single writer's samples are stored in the order in which it wrote them.
@@ -153,11 +162,17 @@ bool Round::may_follow_chosen(const store::ListedSample& sample) const {
 void Round::on_live_sample(const LiveSample& live) {
     OrderedValue value = service::value_of(live);
     // The writer has restarted its sequence numbers since the survey.
-    const auto is_of_earlier_run = [&](const OrderedValue& known) {
-        return known.id.writer == live.id.writer && known.id.number >= live.id.number &&
-               !known.is_unstored && known.order.written < live.source_timestamp;
+    const auto is_of_earlier_run = [&](SequenceNumber number, Timestamp written) {
+        return number >= live.id.number && written < live.source_timestamp;
     };
-    if (newest_.has(live.instance, is_of_earlier_run)) value.id.number = max_sequence_number;
+    const auto shows_restart = [&](const OrderedValue& known) {
+        return known.id.writer == live.id.writer && !known.is_unstored &&
+               is_of_earlier_run(known.id.number, known.order.written);
+    };
+    const auto highest = highest_numbers_.find(live.id.writer);
+    if ((highest != highest_numbers_.end() && std::apply(is_of_earlier_run, highest->second)) ||
+        newest_.has(live.instance, shows_restart))
+        value.id.number = max_sequence_number;
     if (input_.rule.is_per_writer) return newest_.note(live.instance, value);
     newest_.note_live(live.instance, value);
 }

@@ -104,6 +104,7 @@ class Round {
   private:
     void count_stored(const store::ListedSample& sample, bool is_own);
     void note_replayed(const store::ListedSample& sample);
+    void note_numbering(const store::ListedSample& sample);
     void note_known(const Guid& source);
     [[nodiscard]] WriterState& update(const Guid& source);
     [[nodiscard]] bool precedes_restart(const store::ListedSample& sample) const;
@@ -131,6 +132,9 @@ class Round {
     NewestValues misread_disposes_;  // of those writers
     // With RoundInput::may_have_crossed_values(): by instance, the last arrival and its value.
     std::map<std::uint64_t, std::pair<Arrival, OrderedValue>> last_arrived_;
+
+    // From both passes, by source. A later sample with no higher number shows a restart.
+    std::map<Guid, std::pair<SequenceNumber, Timestamp>> highest_numbers_;
 
     // From the second pass, the last value of each series; see follows_chosen().
     std::map<std::uint64_t, OrderedValue> chosen_;
