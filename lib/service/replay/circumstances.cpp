@@ -189,7 +189,7 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
     // Many nodes use only the first map that they get.
     if (may_be_outdated && is_map(group.meta.key) && keeps_one_value(group) &&
         reader.settling.has_empty_writer(scope))
-        result.first_map_until = after(reader.waiting_since, Timing::first_map);
+        result.first_map_until = after(reader.round_began, Timing::first_map);
     result.launch_until = launch_until(scope);
     result.company_until = std::max(result.company_until, reader.siblings_until);
     return result;

@@ -481,7 +481,7 @@ void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
 // --- writers
 
 void Delivery::begin_waiting(LateReader& reader, MonoTime now) {
-    reader.waiting_since = now;
+    reader.round_began = reader.waiting_since = now;
     reader.rule = decider_for(group_, reader).ordering(group_, reader);
     reader.launch_asked = reader.link_asked = MonoTime::min();
     reader.last_waits_since = MonoTime::max();

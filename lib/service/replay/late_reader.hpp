@@ -84,7 +84,8 @@ struct LateReader {
     bool knows_us{false};
     bool types_may_differ{false};
     std::uint64_t ticket{0};  // of the request for the last arrival at its match
-    MonoTime waiting_since{};
+    MonoTime round_began{};
+    MonoTime waiting_since{};  // that, or when this daemon took the reader over from another
     MonoTime last_waits_since{MonoTime::max()};  // see Delivery::wait_and_probe(); max(): not yet
     MonoTime siblings_until{MonoTime::min()};
     MonoTime link_settles{MonoTime::min()};  // writers behind the reader's link may be undiscovered
