@@ -2,6 +2,7 @@
 
 #include "base/byte_writer.hpp"
 #include "base/md5.hpp"
+#include "discovery/matching.hpp"
 #include "model/group_codec.hpp"
 #include "service/rules/observed_groups.hpp"
 #include "service/rules/topic_kind.hpp"
@@ -77,27 +78,37 @@ void LossTable::on_reboot(const std::vector<store::OpenedGroup>& stored) {
 void LossTable::restore_missed(ServedGroup& group,
                                const store::OpenedGroup& stored,
                                Now now) const {
-    const auto found = groups_.find(group.meta.key);
-    if (found == groups_.end()) return;
-    for (const Loss& loss : found->second.record.losses) {
+    const GroupKey& own = group.meta.key;
+    const auto is_replaced = [&](const Loss& loss) {
         const auto writer =
             std::ranges::find(stored.writers, loss.writer, &store::KnownWriter::source_writer);
-        const Publisher& publisher = sources_.of(loss.writer);
-        const bool is_replaced = loss.cause != Loss::Cause::before_match &&
-                                 (writer == stored.writers.end() || loss.last < writer->last_safe);
-        // The merged losses of several writers name none, but have the time of the latest.
-        const bool is_merged_miss =
-            loss.writer == Guid{} &&
-            (loss.cause == Loss::Cause::before_match || loss.cause == Loss::Cause::writer_ended);
-        const bool is_missed = is_merged_miss || (loss.is_gap() && !is_replaced);
-        const Duration age = now.wall - loss.written_before;
-        // The clock of an earlier boot does not tell which values are older than the loss.
-        const bool is_of_earlier_boot =
-            publisher.is_of_earlier_boot || age < Duration{} || age > now.mono.time_since_epoch();
-        if (!is_missed || is_of_earlier_boot) continue;
-        group.missed.add(
-            {{loss.writer, loss.last}, {now.mono - age, now.wall - age}, publisher.location});
+        return loss.is_gap() && loss.cause != Loss::Cause::before_match &&
+               (writer == stored.writers.end() || loss.last < writer->last_safe);
+    };
+    for (const auto& [key, entry] : groups_) {
+        // A group without samples is not stored, so its competitors take over its evidence.
+        const bool is_orphan = group.origin == ServedGroup::Origin::store &&
+                               key.topic == own.topic && key.type == own.type &&
+                               discovery::partitions_match(key.partitions, own.partitions) &&
+                               context_.groups.find(key) == nullptr;
+        for (const Loss& loss : entry.record.losses) {
+            if (is_orphan || (key == own && !is_replaced(loss))) add_missed(group, loss, now);
+        }
     }
+}
+
+void LossTable::add_missed(ServedGroup& group, const Loss& loss, Now now) const {
+    const Publisher& publisher = sources_.of(loss.writer);
+    // The merged losses of several writers name none, but have the time of the latest.
+    const bool is_merged_miss = loss.writer == Guid{} && (loss.cause == Loss::Cause::before_match ||
+                                                          loss.cause == Loss::Cause::writer_ended);
+    const Duration age = now.wall - loss.written_before;
+    // The clock of an earlier boot does not tell which values are older than the loss.
+    const bool is_of_earlier_boot =
+        publisher.is_of_earlier_boot || age < Duration{} || age > now.mono.time_since_epoch();
+    if (!(is_merged_miss || loss.is_gap()) || is_of_earlier_boot) return;
+    group.missed.add(
+        {{loss.writer, loss.last}, {now.mono - age, now.wall - age}, publisher.location});
 }
 
 void LossTable::save(Entry& entry, bool with_keys) {

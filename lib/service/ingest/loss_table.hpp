@@ -24,7 +24,8 @@ class LossTable {
     void restore(const store::Record& record);
     // A reboot has emptied the groups in memory, and would have taken their lost samples too.
     void on_reboot(const std::vector<store::OpenedGroup>& stored);
-    // Fills ServedGroup::missed from the losses that their writers have not replaced.
+    // Fills ServedGroup::missed from the losses that their writers have not replaced, also those of
+    // the topic's groups that are gone.
     void restore_missed(ServedGroup& group, const store::OpenedGroup& stored, Now now) const;
     // At a stop: saves the details that change too often to be saved each time.
     void save_details();
@@ -94,6 +95,7 @@ class LossTable {
         MonoTime since;
         std::map<Guid, LostSamples> lost_samples{};  // by source
     };
+    void add_missed(ServedGroup& group, const Loss& loss, Now now) const;
     void insert(const ServedGroup& group, Loss loss, Now now);
     // See LossRecord::counted.
     [[nodiscard]] SequenceNumber last_before_match(const GroupKey& key, const Guid& source) const;

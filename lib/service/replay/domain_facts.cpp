@@ -209,6 +209,8 @@ WriterState recorded_state(const ServedGroup& group,
                            const Publisher& publisher,
                            const LateReader& reader) {
     WriterState state{group.handle, group.last_written};
+    state.orders_by_source =
+        group.meta.qos.destination_order == DestinationOrderKind::by_source_timestamp;
     state.is_copy = publisher.origin == Publisher::Origin::copied;
     state.copied_through = publisher.copied_through;
     state.has_other_type = have_other_type_hash(group.replay.qos, reader.data.qos);

@@ -45,7 +45,7 @@ void mark_unheard(const std::map<Guid, MonoTime>& ends,
 }
 
 // Which values a writer may have replaced at the reader, in an outage that it has not outlived.
-void add_unheard(const ReaderScope& scope, RoundInput& input) {
+void add_unheard(const ReaderScope& scope, WallTime now, RoundInput& input) {
     const LateReader& reader = scope.reader;
     const bool is_keep_last = scope.group.meta.contract.history == ContractHistory::keep_last;
     // A log's samples are sent in any case, and so are the repeats that they need.
@@ -84,6 +84,7 @@ void add_unheard(const ReaderScope& scope, RoundInput& input) {
         reader.entry == LateReader::Entry::stayed && !reader.request.was_never_served;
     input.gaps.was_matched = reader.settling.unheard().has_writer_of_last_run();
     input.gaps.unheard_after = std::max(scope.progress.arrival_at(*until), input.backlog.last);
+    input.gaps.unheard_until = now - (scope.now - std::max(*until, scope.group.opened));
     const auto& unanswered = reader.settling.unheard().unanswered();
     mark_unheard(ends, unanswered, *until, input);
     const auto was_beside = [](const auto& entry) { return entry.second.was_beside_reader; };
@@ -270,7 +271,7 @@ RoundInput build_round_input(const ReaderScope& scope,
     add_writers(scope, scope.group, input);
     add_answers(scope, input);
     add_windows(scope, input);
-    add_unheard(scope, input);
+    add_unheard(scope, now, input);
     add_request(scope, input);
     return input;
 }

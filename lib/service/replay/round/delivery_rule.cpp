@@ -112,9 +112,15 @@ bool may_overwrite_unheard(const store::ListedSample& sample, const Round& round
     // Among parts, only the sample's own writer can have replaced it.
     if (round.input().rule.is_per_writer)
         return unheard_after != 0 && round.writer(sample.id.writer).ended_unseen;
-    return sample.arrival <= unheard_after &&
+    // A sample that has moved between groups has a new arrival number.
+    const auto is_later = [&](Arrival arrival, const WriteOrder& order) {
+        return arrival > unheard_after &&
+               (!order.overtaken.contains(order.written) ||
+                to_wall_time(order.written) > round.input().gaps.unheard_until);
+    };
+    return unheard_after != 0 && !is_later(sample.arrival, round.value_of(sample).order) &&
            !round.newest().has(sample.instance, [&](const OrderedValue& value) {
-               return value.order.received > unheard_after;
+               return is_later(value.order.received, value.order);
            });
 }
 

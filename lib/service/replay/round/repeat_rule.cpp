@@ -181,7 +181,9 @@ class RepeatCheck {
     // Whether the history that `source` has sent the reader may hold an older value of the
     // instance: one that the store has, or one that it has evicted.
     [[nodiscard]] bool writer_may_have_sent_older(const Guid& source) const {
-        if (source == value_.id.writer || rule_.is_per_writer) return false;
+        if (source == value_.id.writer || rule_.is_per_writer ||
+            round_.has_rejected_newer(sample_, source))
+            return false;
         const auto is_older = [&](const OrderedValue& one) {
             return one.id.writer == source && rule_.needs_repeat(value_, one);
         };

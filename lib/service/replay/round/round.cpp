@@ -313,6 +313,13 @@ bool Round::outdates_evicted(const store::ListedSample& sample, const Guid& sour
     return is_later(value_of(sample)) || newest_.has(sample.instance, is_later);
 }
 
+bool Round::has_rejected_newer(const store::ListedSample& sample, const Guid& source) const {
+    const auto named = overwritten_.find(source);
+    if (named == overwritten_.end() || !writer(source).orders_by_source) return false;
+    const WallTime written = named->second.written(sample.instance);
+    return written != WallTime::max() && written > to_wall_time(sample.source_timestamp);
+}
+
 // --- the order of values
 
 bool Round::is_value(const store::ListedSample& sample) const {

@@ -100,6 +100,10 @@ class Round {
     // Whether the sample's instance has a value that is certainly newer than such an evicted one.
     [[nodiscard]] bool outdates_evicted(const store::ListedSample& sample,
                                         const Guid& source) const;
+    // Whether the source has written a newer value than the sample, which has lost by
+    // BY_SOURCE_TIMESTAMP to one that has expired since.
+    [[nodiscard]] bool has_rejected_newer(const store::ListedSample& sample,
+                                          const Guid& source) const;
 
   private:
     void count_stored(const store::ListedSample& sample, bool is_own);

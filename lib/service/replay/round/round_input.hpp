@@ -47,6 +47,7 @@ struct ReaderHistory {
 struct WriterState {
     GroupHandle group{0};
     WallTime group_written{};          // see ServedGroup::last_written
+    bool orders_by_source{false};      // the group's DESTINATION_ORDER
     bool is_live{false};               // false also for a writer that does not answer probes
     bool is_copy{false};               // the samples came from a router or another daemon
     bool is_foreign{false};            // the reader could not have discovered the writer
@@ -119,6 +120,7 @@ struct StoreGaps {
     bool is_missed_beside_reader{false};  // one of them was written on a remote reader's own host
     // A writer that ended unseen may have replaced the values up to this arrival. 0: none.
     Arrival unheard_after{0};
+    WallTime unheard_until{};           // the same as a time, for the samples that have moved
     bool is_behind_link{false};         // that writer was cut off together with the reader
     bool was_matched{false};            // the daemon's last run saw that writer match the reader
     bool has_unrecorded_writer{false};  // which matches the reader
