@@ -100,7 +100,10 @@ class RepeatCheck {
     [[nodiscard]] bool daemon_sent_older() const {
         const auto last = order_.sent.find(series_);
         if (last == order_.sent.end()) return false;
-        const OrderedValue sent = round_.value_of(last->second);
+        OrderedValue sent = round_.value_of(last->second);
+        // A map that the reader also has from its publisher does not become older by a silence.
+        const WriterState& writer = round_.writer(sent.id.writer);
+        if (rule_.is_one_map && writer.is_heard && !writer.has_ended) sent.is_live = true;
         // A value that counts as a write-dispose now may have been sent before its writer's end.
         OrderedValue as_written = sent;
         as_written.is_dispose = last->second.lifecycle != Lifecycle::data;
