@@ -564,6 +564,7 @@ void Delivery::on_live(const Guid& reader, const LiveSample& live, std::size_t s
     if (late.state != State::waiting || !late.round.newest().empty())
         late.round.on_live_sample(live);
     late.note_superseded(superseded);
+    if (superseded > 0) late.request.has_crossed = true;
 }
 
 bool Delivery::on_stored() {
@@ -579,6 +580,7 @@ void Delivery::on_recalled(const Guid& reader, const Guid& source) {
     resend(reader, source);
     count_resent(readers_.at(reader), 1);
     readers_.at(reader).resend_reason = resend_after_recall;
+    readers_.at(reader).request.has_crossed = true;
 }
 
 void Delivery::on_put(std::span<const Guid> sources, bool is_new) {

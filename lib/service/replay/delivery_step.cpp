@@ -38,10 +38,11 @@ bool repeats_before_outage(const LateReader& reader) {
 }
 
 // The next round need not wait for a window, unless only the tail can make up for a writer's end:
-// beside other readers of the process, or for a router's samples.
+// beside other readers of the process, or for a router's samples. A value that may have been
+// overwritten is more urgent than the siblings' duplicates.
 bool needs_tail(const LateReader& reader, const Siblings& readers) {
     const auto is_relayed = [](const auto& share) { return !share.second.relayed.empty(); };
-    return (readers.size() > 1 && reader.shares_position()) ||
+    return (readers.size() > 1 && reader.shares_position() && !reader.request.has_crossed) ||
            std::ranges::any_of(reader.round.input().shares, is_relayed);
 }
 

@@ -50,7 +50,8 @@ struct LateReader {
         MonoTime unheard_at_siblings{MonoTime::min()};   // their UnheardWriters::link_returned()
         Arrival left_at{store::max_arrival};
         bool reaches_older_sibling{false};  // which may have newer values from their writers
-        bool was_never_served{false};       // by its record from the daemon's last run
+        bool has_crossed{false};       // a live value has replaced a sample that may be on its way
+        bool was_never_served{false};  // by its record from the daemon's last run
         std::map<Guid, Arrival> released{};
     };
 
