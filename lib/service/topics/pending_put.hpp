@@ -36,7 +36,7 @@ struct PendingPut {
     std::uint64_t inspected{0};          // samples
     std::vector<ArrivalRange> arrivals;  // of the samples that the store has taken so far
     std::uint64_t samples_taken{0};      // of the topic, when the commit began
-    MonoTime commit_began{};
+    MonoTime commit_began{};             // or just before a first sample that still waited then
     std::optional<SampleDecoder> decoder;
 };
 

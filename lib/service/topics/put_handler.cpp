@@ -78,6 +78,14 @@ Result<store::BeginPut> PutHandler::plan(const TopicDescription& content,
 store::CommitPut PutHandler::commit_command(PendingPut& put, MonoTime now) {
     store::CommitPut command{.id = put.id, .live = sources_.live_sources(put.description.topic)};
     put.commit_began = now;
+    // A first sample that still waits, as for a fetch, is stored after the put and succeeds it.
+    for (const ServedGroup* const group : context_.groups.of_topic(put.description.topic)) {
+        for (const auto& [guid, writer] : group->writers) {
+            const std::optional<MonoTime>& received = sources_.life_of(writer.source).first_write;
+            if (received && !writer.has_written && writer.first_delayed != max_sequence_number)
+                put.commit_began = std::min(put.commit_began, *received - Duration{1});
+        }
+    }
     put.samples_taken = context_.groups.samples_taken(put.description.topic);
     const std::uint64_t before = sources_.reserve_write_order(put.inspected);
     for (std::size_t i = 0; i < put.publishers.size(); ++i) {
