@@ -624,6 +624,9 @@ class ReaderJudge {
             return model_.is_kept(one) && model_.received(one) != never && !model_.expires(one);
         };
         if (std::ranges::none_of(history, is_kept_here)) return Cause::never_received;
+        History received = history;
+        std::erase_if(received, [this](std::size_t one) { return model_.received(one) == never; });
+        if (!model_.is_kept(newest) && !is_owed(received)) return Cause::never_received;
         const auto is_in_reach = [&](std::size_t one) {
             return is_kept_here(one) && !may_seem_out_of_reach(one);
         };

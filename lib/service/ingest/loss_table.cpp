@@ -85,11 +85,17 @@ void LossTable::restore_missed(ServedGroup& group,
         return loss.is_gap() && loss.cause != Loss::Cause::before_match &&
                (writer == stored.writers.end() || loss.last < writer->last_safe);
     };
-    for (const auto& [key, entry] : groups_) {
+    GroupKey first;
+    first.topic = own.topic;
+    for (auto at = groups_.lower_bound(first); at != groups_.end() && at->first.topic == own.topic;
+         ++at) {
+        const auto& [key, entry] = *at;
+        // Two equal patterns do not match each other, but they have the same readers.
+        const bool competes =
+            key.type == own.type && (key.partitions == own.partitions ||
+                                     discovery::partitions_match(key.partitions, own.partitions));
         // A group without samples is not stored, so its competitors take over its evidence.
-        const bool is_orphan = group.origin == ServedGroup::Origin::store &&
-                               key.topic == own.topic && key.type == own.type &&
-                               discovery::partitions_match(key.partitions, own.partitions) &&
+        const bool is_orphan = competes && group.origin == ServedGroup::Origin::store &&
                                context_.groups.find(key) == nullptr;
         for (const Loss& loss : entry.record.losses) {
             if (is_orphan || (key == own && !is_replaced(loss))) add_missed(group, loss, now);

@@ -96,13 +96,14 @@ void Replay::retry_refused(Now now) {
 
 // What the other groups have sent can follow a new group's values, and so can the values of the
 // writers behind a link that has just returned.
-void Replay::inherit_from_other_groups(LateReader& late) {
+void Replay::inherit_from_other_groups(LateReader& late, MonoTime now) {
     for (const DeliveryTable::Match& one : deliveries_.of_reader(late.data.guid)) {
         const LateReader& known = deliveries_.find(one.key)->readers().at(late.data.guid);
         if (!known.wants_history()) continue;
         late.settling = known.settling;
         if (known.host_poll == LateReader::HostPoll::none)
             late.link_settles = std::max(late.link_settles, known.link_settles);
+        late.was_cut_off = late.was_cut_off || (known.was_cut_off && now < known.link_settles);
     }
 }
 
@@ -133,7 +134,7 @@ void Replay::match(const discovery::EndpointData& reader, const ServedGroup* ope
         late.is_just_found = is_just_found;
         if (group == opened && group->origin == ServedGroup::Origin::writer)
             late.entry = LateReader::Entry::before_writers;
-        if (group == opened && late.wants_history()) inherit_from_other_groups(late);
+        if (group == opened && late.wants_history()) inherit_from_other_groups(late, now.mono);
         rtps::ReplayReaderTraits traits;
         traits.reliable = reader.qos.reliability == ReliabilityKind::reliable;
         traits.shares_position = late.shares_position();

@@ -539,7 +539,8 @@ void Settling::on_sent(const LateReader& sender,
     order.series.add(series);
     if (const auto last = order.sent.find(series); last != order.sent.end()) {
         if (order.samples_taken &&
-            input.rule.needs_repeat(round.value_of(last->second), round.value_of(value)))
+            round.newest().needs_repeat(
+                input.rule, value.instance, round.value_of(last->second), round.value_of(value)))
             order.samples_taken.reset();
         last->second = value;
     } else if (order.sent.size() < Reordering::most_sent) {

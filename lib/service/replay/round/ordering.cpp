@@ -32,7 +32,7 @@ bool OrderingRule::outdates(const OrderedValue& one, const OrderedValue& other) 
 }
 
 bool OrderingRule::needs_repeat(const OrderedValue& newest, const OrderedValue& last) const {
-    return (kind != Kind::log || newest.is_dispose != last.is_dispose) && outdates(newest, last);
+    return tells_apart(newest, last) && outdates(newest, last);
 }
 
 std::uint64_t OrderingRule::series_of(std::uint64_t instance, const Guid& writer) const {
@@ -73,19 +73,33 @@ bool NewestValues::outdates(const OrderingRule& rule,
                             std::uint64_t instance,
                             const OrderedValue& sample,
                             Arrival arrival) const {
-    // Clocks and arrivals together can rank three values in a circle, which would leave no newest.
-    const auto is_replaced_on_its_host = [&](const OrderedValue& value) {
-        return value.id.writer != sample.id.writer && !have_one_clock(value, sample) &&
-               has(instance, [&](const OrderedValue& later) {
-                   return have_one_clock(later, value) && rule.outdates(later, value) &&
-                          rule.outdates(sample, later);
-               });
-    };
     return !values_.empty() && has(instance, [&](const OrderedValue& value) {
         const bool comes_first = value.replayed_as < arrival ||
                                  (value.may_be_heard && value.id.writer != sample.id.writer);
-        return comes_first && rule.outdates(value, sample) && !is_replaced_on_its_host(value);
+        return comes_first && rule.outdates(value, sample) &&
+               !outdates_successor(rule, instance, sample, value);
     });
+}
+
+bool NewestValues::needs_repeat(const OrderingRule& rule,
+                                std::uint64_t instance,
+                                const OrderedValue& newest,
+                                const OrderedValue& last) const {
+    return rule.needs_repeat(newest, last) ||
+           (rule.tells_apart(newest, last) && outdates_successor(rule, instance, newest, last));
+}
+
+// Clocks and arrivals together can rank three values in a circle, which would leave no newest. The
+// circle is broken in favour of `one` if it outdates a value that has replaced `other` on its host.
+bool NewestValues::outdates_successor(const OrderingRule& rule,
+                                      std::uint64_t instance,
+                                      const OrderedValue& one,
+                                      const OrderedValue& other) const {
+    return other.id.writer != one.id.writer && !have_one_clock(other, one) &&
+           has(instance, [&](const OrderedValue& later) {
+               return have_one_clock(later, other) && rule.outdates(later, other) &&
+                      rule.outdates(one, later);
+           });
 }
 
 bool NewestValues::has(std::uint64_t instance,

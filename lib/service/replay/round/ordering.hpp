@@ -59,6 +59,10 @@ struct OrderingRule {
     [[nodiscard]] bool drops_older() const { return kind == Kind::newest_only || spares_sibling; }
     // Both values are of one instance.
     [[nodiscard]] bool outdates(const OrderedValue& one, const OrderedValue& other) const;
+    // Whether it matters which of the two the reader gets last.
+    [[nodiscard]] bool tells_apart(const OrderedValue& one, const OrderedValue& other) const {
+        return kind != Kind::log || one.is_dispose != other.is_dispose;
+    }
     // Whether the reader ends in a wrong state if it gets `last` after `newest`.
     [[nodiscard]] bool needs_repeat(const OrderedValue& newest, const OrderedValue& last) const;
     // Equal for the values that can outdate each other. 0: the instance is not known.
@@ -80,10 +84,20 @@ class NewestValues {
                                 std::uint64_t instance,
                                 const OrderedValue& sample,
                                 Arrival arrival) const;
+    // As OrderingRule::needs_repeat(), in the order that all values of the instance give.
+    [[nodiscard]] bool needs_repeat(const OrderingRule& rule,
+                                    std::uint64_t instance,
+                                    const OrderedValue& newest,
+                                    const OrderedValue& last) const;
     [[nodiscard]] bool has(std::uint64_t instance,
                            const std::function<bool(const OrderedValue&)>& test) const;
 
   private:
+    [[nodiscard]] bool outdates_successor(const OrderingRule& rule,
+                                          std::uint64_t instance,
+                                          const OrderedValue& one,
+                                          const OrderedValue& other) const;
+
     // By instance, writer, and whether the value is replayed.
     std::map<std::tuple<std::uint64_t, Guid, bool>, OrderedValue> values_;
 };

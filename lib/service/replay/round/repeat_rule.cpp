@@ -63,6 +63,10 @@ class RepeatCheck {
         return round_.newest().has(sample_.instance, test);
     }
 
+    [[nodiscard]] bool must_follow(const OrderedValue& older) const {
+        return round_.newest().needs_repeat(rule_, sample_.instance, value_, older);
+    }
+
     [[nodiscard]] bool is_newest_value() const {
         return round_.is_value(sample_) && !round_.input().gaps.has_unrecorded_writer &&
                !round_.is_replaced(sample_) && !round_.has_misread_dispose(sample_);
@@ -107,7 +111,7 @@ class RepeatCheck {
         // A value that counts as a write-dispose now may have been sent before its writer's end.
         OrderedValue as_written = sent;
         as_written.is_dispose = last->second.lifecycle != Lifecycle::data;
-        return rule_.needs_repeat(value_, sent) || rule_.needs_repeat(value_, as_written);
+        return must_follow(sent) || must_follow(as_written);
     }
 
     // The daemon's value has arrived before an outage, and a writer beside the reader has written
@@ -188,7 +192,7 @@ class RepeatCheck {
             round_.has_rejected_newer(sample_, source))
             return false;
         const auto is_older = [&](const OrderedValue& one) {
-            return one.id.writer == source && rule_.needs_repeat(value_, one);
+            return one.id.writer == source && must_follow(one);
         };
         if (instance_has(is_older)) return true;
         // In a log only an evicted dispose could do harm, so the store must have named the

@@ -134,7 +134,7 @@ void Round::note_replayed(const store::ListedSample& sample) {
 bool Round::follows_chosen(const store::ListedSample& sample) const {
     const auto last = chosen_.find(input_.rule.series_of(sample.instance, sample.id.writer));
     return input_.ends_with_repeats() && last != chosen_.end() &&
-           input_.rule.needs_repeat(value_of(sample), last->second);
+           newest_.needs_repeat(input_.rule, sample.instance, value_of(sample), last->second);
 }
 
 bool Round::has_chosen(const store::ListedSample& sample) const {
@@ -148,7 +148,7 @@ bool Round::is_crossed(const store::ListedSample& sample) const {
     const SampleId id = value_of(sample).id;
     return newest_.has(sample.instance, [&](const OrderedValue& own) {
         return own.id.writer == id.writer && own.id.number <= id.number &&
-               input_.rule.needs_repeat(own, last->second.second) &&
+               newest_.needs_repeat(input_.rule, sample.instance, own, last->second.second) &&
                !newest_.outdates(input_.rule, sample.instance, own, store::max_arrival);
     });
 }
