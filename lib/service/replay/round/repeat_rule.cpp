@@ -126,23 +126,28 @@ class RepeatCheck {
     // only its dispose state can be wrong.
     [[nodiscard]] bool daemon_may_have_sent_older() const {
         if (sample_.arrival <= order_.unknown_after &&
-            (!order_.is_overtaken(sample_) || has_live_value_after_replay()))
+            (!order_.is_overtaken(sample_) || is_replay_replaced()))
             return false;
         return rule_.kind != OrderingRule::Kind::log || value_.is_dispose ||
                order_.has_false_disposes ||
                instance_has([](const OrderedValue& one) { return one.is_dispose; });
     }
 
-    // For a late backlog. Another writer's value has arrived in time since the daemon's own, and
-    // has replaced those at the reader. The backlog outranks it only by arrival, not by timestamp.
-    [[nodiscard]] bool has_live_value_after_replay() const {
+    // For a late backlog: whether the daemon's older values are already replaced at the reader.
+    [[nodiscard]] bool is_replay_replaced() const {
         const Arrival checked = order_.overtaken.at(sample_.id.writer);
-        return checked != 0 && instance_has([&](const OrderedValue& other) {
-                   return other.is_live && other.order.received > checked &&
-                          other.order.written > value_.order.written &&
-                          !order_.overtaken.contains(other.id.writer) &&
-                          !have_one_clock(other, value_);
-               });
+        if (checked == 0) return false;
+        // The daemon has sent the sample itself, and whatever followed has had its own order check.
+        if (round_.input().reader.acknowledged.contains(sample_.arrival) &&
+            !order_.has_false_disposes)
+            return true;
+        // Another writer's value has arrived in time since the daemon's own. The backlog outranks
+        // that value only by arrival, not by timestamp.
+        return instance_has([&](const OrderedValue& other) {
+            return other.is_live && other.order.received > checked &&
+                   other.order.written > value_.order.written &&
+                   !order_.overtaken.contains(other.id.writer) && !have_one_clock(other, value_);
+        });
     }
 
     // Whether a restart has prevented the sample's order check: it arrived before the reader had
