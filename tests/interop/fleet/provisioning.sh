@@ -361,8 +361,9 @@ case_new_site() {
     done < <(example fleet-site-rebuild)
 
     use_computer new_site
-    await all_is_well
-    expect '^r17 .* up to date +/map'
+    # shellcheck disable=SC2317
+    has_map() { all_is_well && grep -qE '^r17 .* up to date +/map' output; }
+    await has_map
     # shellcheck disable=SC2317
     has_pin() { ends_with 0 history r17 /map && grep -q pinned output; }
     await has_pin

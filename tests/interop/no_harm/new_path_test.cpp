@@ -22,6 +22,7 @@ Words on_eth0(Host& robot) {
            "<useBuiltinTransports>false</useBuiltinTransports></rtps></participant></profiles>";
     return {"profile",
             "FASTRTPS_DEFAULT_PROFILES_FILE=" + file,
+            "FASTDDS_DEFAULT_PROFILES_FILE=" + file,
             "CYCLONEDDS_URI=<General><Interfaces><NetworkInterface name='eth0'/></Interfaces>"
             "</General>"};
 }
