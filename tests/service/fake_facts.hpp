@@ -51,6 +51,7 @@ struct Facts : DeliveryFacts {
         return {};
     }
     MonoTime link_returned() const override { return MonoTime::min(); }
+    bool may_have_expired(const LateReader&, MonoTime) const override { return false; }
     MonoTime returning_until(const ServedGroup&) const override { return MonoTime::min(); }
     MonoTime last_newcomer(const LateReader&) const override { return MonoTime::min(); }
     bool expects_writers(const LateReader&, MonoTime) const override { return false; }

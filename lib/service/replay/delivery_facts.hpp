@@ -64,6 +64,9 @@ class DeliveryFacts {
     [[nodiscard]] virtual MonoTime returning_until(const ServedGroup& group) const = 0;
     // When a link to another host seems to have returned last. min(): none has.
     [[nodiscard]] virtual MonoTime link_returned() const = 0;
+    // Whether the reader's lease may have expired at other participants since that time, although
+    // it has not at the replay participant.
+    [[nodiscard]] virtual bool may_have_expired(const LateReader& reader, MonoTime since) const = 0;
     // When the daemon last discovered a participant other than the reader's.
     [[nodiscard]] virtual MonoTime last_newcomer(const LateReader& reader) const = 0;
     // Whether such a participant, discovered after `since`, may have writers that are unknown.

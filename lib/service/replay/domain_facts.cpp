@@ -515,6 +515,14 @@ std::optional<WriterSilence> DomainFacts::recent_silence(const SourceWriter& wri
         owner->silence.since(), owner->silence.until(), to_duration(owner->data.lease)};
 }
 
+// The answers to probes renew the lease only at the replay participant. The ingest participant does
+// not probe readers, and so hears as little of them as a writer on this host.
+bool DomainFacts::may_have_expired(const LateReader& reader, MonoTime since) const {
+    if (reader.lease == infinite_duration || !reader.location.scope.servers.empty()) return false;
+    const auto* const known = from_.writers.participants().find(reader.data.guid.prefix);
+    return known == nullptr || known->found > since;
+}
+
 // A process that has been heard since the start gets as long again to announce its writers.
 MonoTime DomainFacts::returning_until(const ServedGroup& group) const {
     const Duration timeout = context_.timing().writer_answer;

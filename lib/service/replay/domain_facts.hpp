@@ -76,6 +76,7 @@ class DomainFacts final : public DeliveryFacts {
                                                      MonoTime since) const override;
     [[nodiscard]] MonoTime returning_until(const ServedGroup& group) const override;
     [[nodiscard]] MonoTime link_returned() const override;
+    [[nodiscard]] bool may_have_expired(const LateReader& reader, MonoTime since) const override;
     [[nodiscard]] MonoTime last_newcomer(const LateReader& reader) const override;
     [[nodiscard]] bool expects_writers(const LateReader& reader, MonoTime since) const override;
     [[nodiscard]] Precedence precedence(const ServedGroup& group,

@@ -422,6 +422,8 @@ bool Settling::on_reader_answered(const ReaderScope& scope, std::optional<Outage
     }
     outage_until_ = outage->until;
     if (outage->silence >= Reachability::Silence::link_failure) open_outage_windows(scope, *outage);
+    if (is_long && scope.facts.may_have_expired(scope.reader, outage->since))
+        open_rediscovery_windows(scope, outage->since - scope.reader.lease);
     ask_cut_off_writers(scope, *outage);
     return true;
 }
@@ -460,16 +462,32 @@ void Settling::open_outage_windows(const ReaderScope& scope, const Outage& outag
 bool Settling::on_writer_cut_off(const ReaderScope& scope,
                                  const SourceWriter& writer,
                                  const WriterSilence& silence) {
+    const Pair* const pair = pair_with(scope, writer);
+    return pair != nullptr && pair->window().since < silence.until &&
+           open_rediscovery_window(scope, writer, silence.since, silence.until);
+}
+
+void Settling::open_rediscovery_windows(const ReaderScope& scope, MonoTime since) {
+    for (const ServedGroup* group : scope.competing_groups()) {
+        for (const auto& [guid, writer] : group->writers)
+            open_rediscovery_window(scope, writer, since, scope.now);
+    }
+}
+
+// The writer may have lost the reader between the two times, and dropped what it had held for it.
+bool Settling::open_rediscovery_window(const ReaderScope& scope,
+                                       const SourceWriter& writer,
+                                       MonoTime since,
+                                       MonoTime until) {
     Pair* const pair = pair_with(scope, writer);
-    if (pair == nullptr || pair->window().since >= silence.until ||
-        !scope.decider().has_windows() ||
+    if (pair == nullptr || !scope.decider().has_windows() ||
         discovery::have_same_host(writer.location, scope.reader.location))
         return false;
     pair->open(
-        {.since = silence.until,
+        {.since = until,
          .if_responsive = Timing::rediscovery,
          .timeout = Timing::rediscovery,
-         .after = scope.progress.arrival_at(silence.since),
+         .after = scope.progress.arrival_at(since),
          .may_drop = !pair->traits.serves_history || keeps_too_little(writer, scope.reader.rule),
          .competes = true,
          .is_outage = true});

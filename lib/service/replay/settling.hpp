@@ -165,6 +165,11 @@ class Settling {
                  const Covered& known);
     void gather_evidence(const ReaderScope& scope, const Guid& writer, MonoTime end = {});
     void open_discovery_window(const ReaderScope& scope, const SourceWriter& writer);
+    void open_rediscovery_windows(const ReaderScope& scope, MonoTime since);
+    bool open_rediscovery_window(const ReaderScope& scope,
+                                 const SourceWriter& writer,
+                                 MonoTime since,
+                                 MonoTime until);
     void ask_cut_off_writers(const ReaderScope& scope, const Outage& outage);
     void note_autodispose(const ReaderScope& scope, const Pair& pair, MonoTime heard);
     void ask_survivors(const ReaderScope& scope);
