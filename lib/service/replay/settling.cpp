@@ -354,8 +354,8 @@ void Settling::on_answer(const Guid& writer, SequenceRange held, MonoTime now) {
     pair->second.on_answer(held, now);
 }
 
-// A live writer's map outranks an ended writer's newer one, so an answer from before that end does
-// not count.
+// A live writer's map outranks the newer one of an ended or silent writer, so an answer from before
+// that end or silence does not count.
 void Settling::ask_survivors(const ReaderScope& scope) {
     if (!scope.reader.rule.is_one_map || scope.reader.state != LateReader::State::waiting) return;
     for (auto& [writer, pair] : pairs_) {
@@ -729,6 +729,10 @@ void Settling::rely_on(const ReaderScope& scope, const Guid& source, Arrival fir
 }
 
 void Settling::step(const ReaderScope& scope) {
+    const auto is_silent = [](const auto& one) {
+        return one.second.answer() == Pair::Answer::none;
+    };
+    const auto silent_before = std::ranges::count_if(pairs_, is_silent);
     for (auto& [writer, pair] : pairs_) {
         if (pair.is_assumed())
             assumption_ = "a short-lived writer may not have discovered the reader";
@@ -752,6 +756,7 @@ void Settling::step(const ReaderScope& scope) {
             probes_.emplace_back(action::Monitor{scope.reader.data.guid.prefix, scope.now});
         gather_evidence(scope, writer, end_of(pair.window(), known));
     }
+    if (std::ranges::count_if(pairs_, is_silent) > silent_before) ask_survivors(scope);
     monitor_link(scope);
     if (former_owners_.take_expired(scope.now) && scope.reader.has_replay)
         doubts_.order.may_be_rejected = true;
