@@ -57,6 +57,15 @@ bool share_clock(const Model& model, std::size_t older, std::size_t newer) {
                std::min(notice_deadline(model, older), model.record_of_writer(older).life.to);
 }
 
+// Whether the operation's writer may have discovered the daemon just before a crash, in which the
+// daemon has forgotten that writer. Within the lease, the writer answers no announcement of the
+// next run, and is found only by its own periodic one.
+bool may_know_forgetful_daemon(const Model& model, std::size_t operation, const Period& down) {
+    const Time started = model.record_of_writer(operation).life.from;
+    return started < down.from && down.to < down.from + daemon_lease &&
+           down.from < matched_at(model, operation);
+}
+
 // Whether the newer operation waits for a start of the daemon, which then reaches both writers.
 bool arrive_together(const Model& model, std::size_t older, std::size_t newer) {
     if (model.scenario.network == Network::lossy || model.has_two_daemons()) return false;
@@ -75,6 +84,7 @@ bool arrive_together(const Model& model, std::size_t older, std::size_t newer) {
                    model.record_of_writer(operation).life.to > start.to;
         };
         return down.from < model.written(newer) && waits(older) && waits(newer) &&
+               !may_know_forgetful_daemon(model, older, down) &&
                std::ranges::none_of(downtimes, disturbs) &&
                std::ranges::none_of(model.outcome.link_down, delays);
     });
