@@ -50,6 +50,19 @@ TransformMessage parse_transforms(ByteView payload) {
     return in.ok() && in.remaining() < 4 ? message : TransformMessage{};
 }
 
+// In the encapsulation of `payload`.
+Buffer serialize(const TransformMessage& message, ByteView payload) {
+    Buffer result{payload[0], payload[1], 0, 0};
+    ByteWriter out(result, message.order);
+    out.u32(static_cast<std::uint32_t>(message.transforms.size()));
+    for (const Transform& transform : message.transforms) {
+        out.bytes(transform.names);
+        out.align(message.pose_alignment);
+        out.bytes(transform.pose);
+    }
+    return result;
+}
+
 }  // namespace
 
 std::set<std::string> placed_frames(ByteView payload) {
@@ -74,15 +87,22 @@ Buffer without_frames(ByteView payload, const std::set<std::string>& frames) {
     TransformMessage message = parse_transforms(payload);
     const auto is_dropped = [&](const Transform& one) { return frames.contains(one.frame); };
     if (std::erase_if(message.transforms, is_dropped) == 0) return {payload.begin(), payload.end()};
-    Buffer result{payload[0], payload[1], 0, 0};
-    ByteWriter out(result, message.order);
-    out.u32(static_cast<std::uint32_t>(message.transforms.size()));
-    for (const Transform& transform : message.transforms) {
-        out.bytes(transform.names);
-        out.align(message.pose_alignment);
-        out.bytes(transform.pose);
-    }
-    return result;
+    return serialize(message, payload);
+}
+
+Buffer with_frames_of(ByteView payload, ByteView earlier) {
+    TransformMessage message = parse_transforms(payload);
+    TransformMessage rest = parse_transforms(earlier);
+    const std::set<std::string> placed = placed_frames(payload);
+    std::erase_if(rest.transforms,
+                  [&](const Transform& one) { return placed.contains(one.frame); });
+    if (placed.empty() || rest.transforms.empty() || rest.order != message.order ||
+        rest.pose_alignment != message.pose_alignment ||
+        message.transforms.size() + rest.transforms.size() > max_transforms)
+        return {payload.begin(), payload.end()};
+    message.transforms.insert(
+        message.transforms.end(), rest.transforms.begin(), rest.transforms.end());
+    return serialize(message, payload);
 }
 
 }  // namespace durability::wire

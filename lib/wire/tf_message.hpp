@@ -16,5 +16,8 @@ inline constexpr std::size_t max_transforms = 10'000;  // of one message, and of
 [[nodiscard]] Buffer timeless_transforms(ByteView payload);
 // The same message without the transforms of these child frames.
 [[nodiscard]] Buffer without_frames(ByteView payload, const std::set<std::string>& frames);
+// The same message, followed by the transforms of the other child frames of `earlier`. That adds
+// nothing unless both are messages in one encoding.
+[[nodiscard]] Buffer with_frames_of(ByteView payload, ByteView earlier);
 
 }  // namespace durability::wire

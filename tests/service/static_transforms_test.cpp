@@ -24,6 +24,16 @@ TEST_CASE("a message without some frames is the message of the others") {
     CHECK(without_frames(whole, {"laser"}) == whole);
 }
 
+TEST_CASE("a message takes the frames that it lacks from an earlier one") {
+    const Buffer latest = test::transform_message({"camera"}, 2);
+    const Buffer earlier = test::transform_message({"x", "camera", "imu_link"}, 1);
+    const Buffer joined = wire::with_frames_of(latest, earlier);
+    CHECK(without_frames(joined, {"x", "imu_link"}) == latest);
+    CHECK(without_frames(joined, {"camera"}) == test::transform_message({"x", "imu_link"}, 1));
+    CHECK(wire::with_frames_of(latest, {}) == latest);
+    CHECK(wire::with_frames_of(Buffer{0, 1}, earlier) == Buffer{0, 1});
+}
+
 TEST_CASE("what is no message of /tf_static places nothing") {
     const Buffer whole = test::transform_message({"camera", "imu"});
     for (std::size_t size = 0; size < whole.size(); ++size)

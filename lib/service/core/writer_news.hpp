@@ -1,6 +1,7 @@
 // The values by which ingest tells replay about writers and their samples.
 #pragma once
 
+#include "base/bytes.hpp"
 #include "base/time.hpp"
 #include "service/core/served_groups.hpp"
 
@@ -18,6 +19,7 @@ struct LiveSample {
     Timestamp source_timestamp{};
     // See WriteOrder::received. 0: the sample was written long ago, so its timestamp orders it.
     std::uint64_t received{std::numeric_limits<std::uint64_t>::max()};
+    Buffer transforms{};  // the payload, on a topic with frames
 };
 
 // Another daemon has sent samples of the writer `source`, from the time `since` on.

@@ -366,6 +366,8 @@ void Recorder::note_live(ServedGroup& group, const SetMember& sample, bool is_la
                      store::instance_number(group.meta.key.keyed, key),
                      sample.meta.source_timestamp,
                      is_late ? 0 : store::max_arrival});
+    const ByteView payload = sample.payload.view();
+    if (has_frames(group)) live_.back().transforms.assign(payload.begin(), payload.end());
 }
 
 void Recorder::submit() {

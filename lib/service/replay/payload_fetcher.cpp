@@ -336,7 +336,9 @@ bool PayloadFetcher::screen_frames(const Target& to, const Stored& sample, Outgo
     const auto& [delivery, reader, told] = to;
     const ServedGroup& group = delivery.group();
     const Guid& source = sample.meta.id.writer;
-    const std::set<std::string> frames = placed_frames(sample.payload);
+    const ByteView crossed = reader.settling.frames().crossed_by(source);
+    const Buffer message = wire::with_frames_of(sample.payload, crossed);
+    const std::set<std::string> frames = placed_frames(message);
     const std::map<std::string, Guid> newer = facts_.newer_frames(group, source, frames, reader);
     std::set<std::string> outdated;
     // Under crash cover a repeat repairs only what the daemon itself may have overwritten.
@@ -351,11 +353,11 @@ bool PayloadFetcher::screen_frames(const Target& to, const Stored& sample, Outgo
         for (Settling* settling : told)
             settling->on_frame_sent(frame, source);
     }
-    if (outdated.empty()) return true;
-    auto rest = std::make_shared<std::vector<Buffer>>(1, without_frames(sample.payload, outdated));
+    if (outdated.empty() && crossed.empty()) return true;
+    auto rest = std::make_shared<std::vector<Buffer>>(1, without_frames(message, outdated));
     replay.payload = rest->front();
     replay.bytes = std::move(rest);
-    return outdated.size() < frames.size();
+    return outdated.empty() || outdated.size() < frames.size();
 }
 
 // In a history, only a repeat or a deferred operation can be outdated, and only by a value that the
@@ -375,6 +377,12 @@ bool PayloadFetcher::is_outdated_by(const LiveSample& live,
 }
 
 void PayloadFetcher::on_live(const LiveSample& live, MonoTime now) {
+    if (goes_by_frames(*live.group)) {
+        for (Delivery* delivery : deliveries_.of_group(*live.group)) {
+            for (const auto& [guid, reader] : delivery->readers())
+                delivery->settling(guid).on_live_frames(live);
+        }
+    }
     const OrderedValue value = value_of(live);
     for (Delivery* delivery : deliveries_.active_of(live.group->meta.key.topic)) {
         const ServedGroup& group = delivery->group();

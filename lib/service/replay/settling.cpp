@@ -696,7 +696,7 @@ void Settling::take_ended_competitors(const ReaderScope& scope) {
 
 void Settling::add_newer_frames(const ReaderScope& scope, Reordering& order) const {
     std::map<Guid, std::set<std::string>> by_source;
-    for (const auto& [frame, source] : frames_) {
+    for (const auto& [frame, source] : frames_.sources()) {
         // The other frames have passed an earlier check.
         if (order.sent.contains(scope.reader.rule.series_of(store::unkeyed_instance, source)))
             by_source[source].insert(frame);

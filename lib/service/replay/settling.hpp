@@ -6,6 +6,7 @@
 #include "service/replay/decider.hpp"
 #include "service/replay/former_owners.hpp"
 #include "service/replay/pair.hpp"
+#include "service/replay/sent_frames.hpp"
 #include "service/replay/short_outages.hpp"
 #include "service/replay/unheard_writers.hpp"
 
@@ -88,7 +89,13 @@ class Settling {
     }
     // See FormerOwners.
     void on_former_owner(MonoTime lease_end) { former_owners_.note_lease_end(lease_end); }
-    void on_frame_sent(const std::string& frame, const Guid& source) { frames_[frame] = source; }
+    void on_frame_sent(const std::string& frame, const Guid& source) {
+        frames_.on_sent(frame, source);
+    }
+    void on_live_frames(const LiveSample& live) {
+        if (!doubts_.order.sent.empty() || !round_doubts_.order.sent.empty())
+            frames_.on_crossed(live.id.writer, live.transforms);
+    }
 
     // --- rounds
     void ask(const ReaderScope& scope, const SourceWriter& writer);
@@ -109,7 +116,10 @@ class Settling {
     void keep_back(const Guid& source, const Lack& samples) {
         kept_back_.add(source, samples, resend_after_return);
     }
-    void end_round() { round_doubts_ = {}; }
+    void end_round() {
+        round_doubts_ = {};
+        if (doubts_.order.sent.empty()) frames_.on_order_checked();
+    }
 
     void step(const ReaderScope& scope);
     [[nodiscard]] MonoTime next_deadline(const Timing& timing) const;
@@ -145,8 +155,7 @@ class Settling {
     [[nodiscard]] std::string_view assumption() const { return assumption_; }
     // The pair of a writer that sends the source's samples. Null: the daemon sends them.
     [[nodiscard]] const Pair* sender_of(const Guid& source) const;
-    // The frames of tf_static that this run of the daemon has sent, and their sources.
-    [[nodiscard]] const std::map<std::string, Guid>& frames() const { return frames_; }
+    [[nodiscard]] const SentFrames& frames() const { return frames_; }
     [[nodiscard]] const std::map<Guid, Arrival>& autodisposing() const { return autodisposing_; }
 
   private:
@@ -189,7 +198,7 @@ class Settling {
     std::map<Guid, Receipt> receipts_;  // by source
     std::string_view assumption_;
     std::vector<DeliveryAction> probes_;
-    std::map<std::string, Guid> frames_;
+    SentFrames frames_;
     std::map<Guid, Arrival> autodisposing_;  // see Covered
     std::set<Guid> disposed_;   // of these, the ones whose values were sent as write-disposes
     std::set<Guid> disposers_;  // the sources whose disposes were sent since all was settled

@@ -154,9 +154,9 @@ class DayPlayer {
             const AppReader& reader = *subscription.reader;
             while (subscription.taken < reader.count()) {
                 const Delivered& sample = reader.received[subscription.taken++];
-                if (auto message = ros_message(reader, sample))
+                for (RosMessage& message : ros_messages(reader, sample))
                     trace_.received[subscriber].push_back(
-                        {elapsed(), std::move(*message), daemon_of(sample.sender)});
+                        {elapsed(), std::move(message), daemon_of(sample.sender)});
             }
         }
     }

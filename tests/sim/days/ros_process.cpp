@@ -47,17 +47,19 @@ Buffer ros_payload(std::string_view topic, const RosMessage& message) {
     return payload;
 }
 
-RosMessage read_transforms(ByteReader& in) {
-    RosMessage message;
+// One part for each run of transforms with the same value.
+std::vector<RosMessage> read_transforms(ByteReader& in) {
+    std::vector<RosMessage> parts;
     for (std::uint32_t left = in.u32(); left > 0 && in.ok(); --left) {
-        message.value = in.u32();
+        const std::uint32_t value = in.u32();
+        if (parts.empty() || parts.back().value != value) parts.push_back({value});
         in.skip(4);           // nanoseconds
         wire::read_text(in);  // parent frame
-        message.frames.push_back(wire::read_text(in));
+        parts.back().frames.push_back(wire::read_text(in));
         in.align(8);
         in.skip(7 * sizeof(double));
     }
-    return message;
+    return parts;
 }
 
 std::string separated_by(char separator, const std::vector<std::string>& items) {
@@ -80,12 +82,17 @@ Config load_config_directory(const std::string& directory) {
     return loaded->config;
 }
 
-std::optional<RosMessage> ros_message(const AppReader& reader, const Delivered& sample) {
-    if (sample.words.size() <= wire::encapsulation_size) return std::nullopt;
+std::vector<RosMessage> ros_messages(const AppReader& reader, const Delivered& sample) {
+    if (sample.words.size() <= wire::encapsulation_size) return {};
     ByteReader in(ByteView(sample.words).subspan(wire::encapsulation_size), std::endian::little);
-    RosMessage message = has_frames(reader.data.topic) ? read_transforms(in) : RosMessage{in.u32()};
-    if (ros_payload(reader.data.topic, message) != sample.words) message.value = malformed_value;
-    return message;
+    std::vector<RosMessage> parts =
+        has_frames(reader.data.topic) ? read_transforms(in) : std::vector{RosMessage{in.u32()}};
+    if (parts.empty()) parts.emplace_back();
+    const bool is_intact = parts.size() == 1
+                               ? ros_payload(reader.data.topic, parts.front()) == sample.words
+                               : in.ok() && in.remaining() == 0;
+    if (!is_intact) parts.front().value = malformed_value;
+    return parts;
 }
 
 std::string describe(const RosMessage& message) {
@@ -96,8 +103,8 @@ std::string describe(const RosMessage& message) {
 std::string heard_by(const AppReader& reader) {
     std::vector<std::string> messages;
     for (const Delivered& sample : reader.received) {
-        if (const auto message = ros_message(reader, sample))
-            messages.push_back(describe(*message));
+        for (const RosMessage& message : ros_messages(reader, sample))
+            messages.push_back(describe(message));
     }
     return separated_by(' ', messages);
 }

@@ -75,9 +75,10 @@ inline constexpr std::uint32_t malformed_value = 0xffffffffU;
 [[nodiscard]] inline bool is_command(std::string_view topic) {
     return topic == "/cmd_vel" || topic == "/goal";
 }
-// Nothing for a sample without data, which ROS 2 does not pass to a callback.
-[[nodiscard]] std::optional<RosMessage> ros_message(const AppReader& reader,
-                                                    const Delivered& sample);
+// Nothing for a sample without data, which ROS 2 does not pass to a callback. Several for a
+// tf_static message in which the daemon has joined the transforms of several.
+[[nodiscard]] std::vector<RosMessage> ros_messages(const AppReader& reader,
+                                                   const Delivered& sample);
 // "7", or "7(camera,lidar)".
 [[nodiscard]] std::string describe(const RosMessage& message);
 // All messages in the order of arrival, as a callback that keeps up sees them: "7 8".
