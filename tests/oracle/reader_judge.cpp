@@ -308,6 +308,19 @@ class ReaderJudge {
                    : Cause::none;
     }
 
+    // A sample that has moved between groups stays behind another writer's older one, which may
+    // have arrived only after `newer`.
+    [[nodiscard]] bool is_moved_behind_backlog(std::size_t moved, std::size_t newer) const {
+        for (std::size_t older = 0; older < moved && model_.may_have_moved(moved); ++older) {
+            if (&model_.writer_of(older) != &model_.writer_of(moved) &&
+                model_.received(older) != never &&
+                model_.received(older) >= model_.received(newer) &&
+                reception_deadline(model_, older) >= model_.written(newer))
+                return true;
+        }
+        return false;
+    }
+
     [[nodiscard]] Cause why_sent_behind(const Sample& older, const Sample& newer) const {
         const Time known = model_.received(newer.operation);
         if (known == never) return Cause::never_received;
@@ -317,7 +330,8 @@ class ReaderJudge {
             model_.writer_of(newer.operation).vendor != reader_.vendor)
             return Cause::foreign_dispose;
         // A history is sent in the order of arrival, whatever the timestamps say.
-        if (takes_history() ? model_.have_crossed(older.operation, newer.operation)
+        if (takes_history() ? model_.have_crossed(older.operation, newer.operation) ||
+                                  is_moved_behind_backlog(older.operation, newer.operation)
                             : model_.may_seem_newer(older.operation, newer.operation) ||
                                   model_.may_seem_replaced(newer.operation))
             return Cause::received_in_that_order;
