@@ -333,6 +333,7 @@ void Settling::open_discovery_window(const ReaderScope& scope, const SourceWrite
         window.since = scope.now;
         window.may_drop = window.may_drop && open.mapped() != store::max_arrival;
         window.competes = pair.traits.serves_history;
+        window.is_checked_twice = window.is_checked_twice || pair.traits.crosses_link;
     }
     if (after(window.since, window.timeout) <= scope.now) return;
     window.after = scope.progress.arrival_at(window.since);
