@@ -257,6 +257,11 @@ bool Arbiter::is_outdated(const Candidate& sample) const {
         const SampleIndex::Instance* const instance = retained_instance(index, sample.key);
         if (instance == nullptr) continue;
         auto at = instance->values > 0 ? instance->newest_value : instance->oldest;
+        // A KEEP_ALL writer's backlog is stored also behind a later value.
+        const SourceWriter& last = group_.writers[logs_[index.at(at).log]->writer];
+        if (may_be_late(sample) &&
+            last.policies.contract(group_.meta).history != ContractHistory::keep_last)
+            at = instance->oldest;
         for (; at != SampleIndex::none; at = index.at(at).next) {
             if (outdates(index.at(at), sample)) return true;
         }
