@@ -100,6 +100,12 @@ void Covered::add_unordered(Arrival after, SeriesFilter series) {
     unordered_after = std::min(after, unordered_after.value_or(after));
 }
 
+bool Covered::forget_unordered() {
+    unordered_through = store::max_arrival;
+    unordered_series = SeriesFilter::any();
+    return std::exchange(unordered_after, std::nullopt).has_value();
+}
+
 bool Covered::note_doubts(const Unconfirmed& sources,
                           Arrival unordered,
                           SeriesFilter series,
@@ -107,9 +113,7 @@ bool Covered::note_doubts(const Unconfirmed& sources,
     const std::tuple before{unconfirmed, unordered_after, unordered_series};
     if (replaces) {
         unconfirmed.clear();
-        unordered_after.reset();
-        unordered_through = store::max_arrival;
-        unordered_series = SeriesFilter::any();
+        forget_unordered();
     }
     add_unconfirmed(sources);
     add_unordered(unordered, series);

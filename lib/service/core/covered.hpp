@@ -82,8 +82,10 @@ struct Covered {
     void add_unconfirmed(const Unconfirmed& more);
     // Adds to `unordered_after` and `unordered_series`. Does nothing for max_arrival.
     void add_unordered(Arrival after, SeriesFilter series);
-    // Adds to those two and to `unconfirmed`, or with `replaces` sets them. Returns whether they
-    // have changed.
+    // False: there was nothing to forget.
+    bool forget_unordered();
+    // As add_unconfirmed() and add_unordered(), or with `replaces` sets what they add to. Returns
+    // whether the record has changed.
     bool note_doubts(const Unconfirmed& sources,
                      Arrival unordered = store::max_arrival,
                      SeriesFilter series = {},

@@ -288,8 +288,12 @@ bool Delivery::record_doubts(const LateReader& reader, MonoTime now) {
         has_changed = std::exchange(record.unordered_through, through) != through || has_changed;
     }
     const Reordering& order = reader.settling.doubts().order;
+    const Arrival unordered = std::min(order.summary, order.unknown_after);
+    // The round has checked the order, and only waits for live writers.
+    if (reader.state == State::monitoring && unordered == store::max_arrival)
+        has_changed = record.forget_unordered() || has_changed;
     return record.note_doubts(reader.settling.unconfirmed(scope(reader, now)),
-                              std::min(order.summary, order.unknown_after),
+                              unordered,
                               reader.settling.unordered_series(),
                               reader.state == State::done) ||
            has_changed;
