@@ -240,6 +240,7 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"a new frame crosses the replay to the second subscriber of a process", 119138840},
         {"a remote node crashes between the probes of its two publishers of a map", 65305436},
         {"a frame crosses a repeat, and the publisher's next message omits it", 189420783},
+        {"a repeat has a frame whose timestamp and arrival disagree", 165350619},
         {"a served process gets a second subscriber during an outage", 68034957},
         {"a publisher serves a confined subscriber, and crashes before the probe", 55397559},
         {"the link drops while a round waits for a crashed writer", 740385717},

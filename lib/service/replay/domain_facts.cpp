@@ -739,6 +739,23 @@ std::map<std::string, Guid> DomainFacts::newer_frames(const ServedGroup& group,
     return newer;
 }
 
+bool DomainFacts::is_disputed(const ServedGroup& group,
+                              const Guid& source,
+                              const std::string& frame,
+                              const LateReader& reader) const {
+    const std::optional<WriteOrder> own = from_.publishers.of(source).order_of(frame);
+    return own &&
+           std::ranges::any_of(competing_groups(group, reader), [&](const ServedGroup* rival) {
+               return std::ranges::any_of(rival->authors, [&](const Guid& author) {
+                   const Publisher& other = from_.publishers.of(author);
+                   const std::optional<WriteOrder> theirs = other.order_of(frame);
+                   return author != source && theirs && other.is_live() &&
+                          !other.inherited_frames.contains(frame) &&
+                          !is_foreign(*rival, other, reader) && theirs->may_be_newer_than(*own);
+               });
+           });
+}
+
 std::set<std::string> DomainFacts::frames_of(const Guid& source) const {
     std::set<std::string> frames;
     for (const auto& [frame, order] : from_.publishers.of(source).frames)

@@ -91,6 +91,11 @@ class DomainFacts final : public DeliveryFacts {
     // Nothing: the writer is on this machine, or has had time to discover its readers again.
     [[nodiscard]] std::optional<WriterSilence> recent_silence(const SourceWriter& writer,
                                                               MonoTime now) const;
+    // Whether another live publisher has the frame with a later timestamp than the source.
+    [[nodiscard]] bool is_disputed(const ServedGroup& group,
+                                   const Guid& source,
+                                   const std::string& frame,
+                                   const LateReader& reader) const;
     // Whether the writer sends a key hash with every sample, as Fast DDS does.
     [[nodiscard]] bool sends_key_hashes(const Guid& source) const;
 

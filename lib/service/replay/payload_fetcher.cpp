@@ -341,12 +341,16 @@ bool PayloadFetcher::screen_frames(const Target& to, const Stored& sample, Outgo
     const std::set<std::string> frames = placed_frames(message);
     const std::map<std::string, Guid> newer = facts_.newer_frames(group, source, frames, reader);
     std::set<std::string> outdated;
-    // Under crash cover a repeat repairs only what the daemon itself may have overwritten.
-    const bool is_repair = group.policy.is_cover() &&
-                           reader.decision.repeats.contains(sample.arrival) &&
-                           !reader.settling.frames().empty();
+    const SentFrames& sent = reader.settling.frames();
+    // A repeat repairs what the daemon itself may have overwritten. It also corrects the order
+    // among live publishers, except under crash cover or where timestamps and arrivals disagree.
+    const bool only_repairs = group.policy.is_cover() && !sent.empty();
+    const auto is_left_alone = [&](const std::string& frame) {
+        if (!reader.decision.repeats.contains(sample.arrival) || sent.contains(frame)) return false;
+        return only_repairs || facts_.is_disputed(group, source, frame, reader);
+    };
     for (const std::string& frame : frames) {
-        if (newer.contains(frame) || (is_repair && !reader.settling.frames().contains(frame))) {
+        if (newer.contains(frame) || is_left_alone(frame)) {
             outdated.insert(frame);
             continue;
         }
