@@ -254,8 +254,8 @@ void Replay::note_late_acknowledgement(const participant::HistoryDelivered& deli
     const auto status =
         participant_.replay_writer(delivered.replay_writer)->status(delivered.reader);
     if (!status || status->last_sent == MonoTime::min()) return;
-    const MonoTime arrived = after(status->last_sent, Timing::unreachable);
-    if (now <= arrived) return;
+    if (now <= after(status->last_sent, Timing::unreachable)) return;
+    const MonoTime arrived = after(status->last_sent, Timing::round_trip);
     for (const DeliveryTable::Match& one : deliveries_.of_reader(delivered.reader))
         deliveries_.find(one.key)
             ->settling(delivered.reader)
