@@ -176,7 +176,8 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
     const bool keeps_last = reader.rule.kind != OrderingRule::Kind::log && !reader.is_daemon();
     if (keeps_last && !wants_newest(group, reader) && order.sent.empty())
         result.new_writers_until = announcements_until(scope);
-    const bool ends_with_newest = keeps_last && (is_resend || reader.was_cut_off);
+    const bool ends_with_newest =
+        keeps_last && (is_resend || reader.was_cut_off || reader.is_found_late());
     const bool awaits_links = (sends_value || ends_with_newest) && order.sent.empty();
     if (awaits_links) result.returning_until = std::max(result.returning_until, link_until(scope));
     // Such a resend, and the first round of crash cover, also wait for the writers' links.
