@@ -486,6 +486,21 @@ class ReaderJudge {
         });
     }
 
+    // The daemon has overwritten a value before it could hear of that one or of the missed one, and
+    // repeats the value when it arrives. Nothing tells it when the reader got the missed one.
+    [[nodiscard]] bool is_missed_before_late_repeat(const Sample& repeat,
+                                                    std::size_t missed) const {
+        bool had_value = false;
+        return std::ranges::any_of(record_.samples, [&](const Sample& one) {
+            had_value = had_value || (one.sender == Sender::writer && rank(one) == rank(repeat));
+            return had_value && one.sender == Sender::daemon && rank(one) < rank(repeat) &&
+                   model_.instance_of(one.operation) == model_.instance_of(missed) &&
+                   one.at < model_.received(repeat.operation) &&
+                   one.at < notice_deadline(model_, repeat.operation) &&
+                   one.at < notice_deadline(model_, missed) && repeat.at < one.at + 15s;
+        });
+    }
+
     // Whether the value's own writer has disposed the instance by that time, and nothing revives
     // it.
     [[nodiscard]] bool is_disposed_again(std::size_t value, Time time) const {
@@ -534,7 +549,9 @@ class ReaderJudge {
             if (older.at < noticed && may_be_delayed(older)) cause = Cause::in_flight;
             if (older.at < model_.written(newer) + 2 * model_.scenario.link_delay)
                 cause = Cause::in_flight;
-            if (is_written_before_repeat(older, newer)) cause = Cause::in_flight;
+            if (is_written_before_repeat(older, newer) ||
+                is_missed_before_late_repeat(older, newer))
+                cause = Cause::in_flight;
             if (model_.is_unregistered_later(newer)) cause = Cause::unregistered_unseen;
             if (announces_log()) cause = Cause::log_behind_live;
             if (noticed == never && (is_new_to_daemon(newer) || topic_.depth == keep_all ||
