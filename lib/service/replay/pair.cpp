@@ -101,10 +101,12 @@ void Pair::on_end(const EndedWriter& ended, Doubts& doubts) {
     const bool has_outlived =
         phase == Phase::probed && is_last_probe_ && ended.last_heard > probed_;
     answer_ = has_outlived && !held_.empty() ? Answer::given : Answer::none;
-    // A new writer that exits this late has stayed as long as it would without the daemon.
+    // A new writer that exits this late has stayed as long as it would without the daemon. Between
+    // hosts, a lost packet may still have delayed the match.
     const MonoTime exit =
         after(window_.since, Timing::first_acknowledgement + Timing::endpoint_discovery);
-    const bool has_stayed = window_.is_writer_new && ended.has_exited && ended.last_heard >= exit;
+    const bool has_stayed = window_.is_writer_new && !window_.is_between_hosts &&
+                            ended.has_exited && ended.last_heard >= exit;
     is_assumed_ = !has_outlived && !ended.relies_on_service && (window_.is_trusted || has_stayed);
     if (has_outlived || is_assumed_)
         return add_dropped({ended.first_held, max_sequence_number}, doubts);
