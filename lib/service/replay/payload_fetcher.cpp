@@ -333,8 +333,8 @@ bool PayloadFetcher::screen(const Target& to, const Stored& sample, Outgoing& re
 }
 
 bool PayloadFetcher::screen_frames(const Target& to, const Stored& sample, Outgoing& replay) const {
-    const auto& [delivery, reader, told] = to;
-    const ServedGroup& group = delivery.group();
+    const LateReader& reader = to.reader;
+    const ServedGroup& group = to.delivery.group();
     const Guid& source = sample.meta.id.writer;
     const ByteView crossed = reader.settling.frames().crossed_by(source);
     const Buffer message = wire::with_frames_of(sample.payload, crossed);
@@ -354,7 +354,7 @@ bool PayloadFetcher::screen_frames(const Target& to, const Stored& sample, Outgo
             outdated.insert(frame);
             continue;
         }
-        for (Settling* settling : told)
+        for (Settling* settling : to.told)
             settling->on_frame_sent(frame, source);
     }
     if (outdated.empty() && crossed.empty()) return true;
