@@ -43,10 +43,18 @@ Buffer participant_info(const GuidPrefix& participant,
 }
 
 Buffer transform_message(const std::vector<std::string>& frames, std::uint32_t value) {
+    std::vector<StampedFrame> stamped;
+    stamped.reserve(frames.size());
+    for (const std::string& frame : frames)
+        stamped.emplace_back(frame, value);
+    return joined_transform_message(stamped);
+}
+
+Buffer joined_transform_message(const std::vector<StampedFrame>& frames) {
     Buffer body;
     ByteWriter out(body);
     out.u32(static_cast<std::uint32_t>(frames.size()));
-    for (const std::string& frame : frames) {
+    for (const auto& [frame, value] : frames) {
         out.align(4);
         out.u32(value);
         out.u32(0);

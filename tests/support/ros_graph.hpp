@@ -22,6 +22,9 @@ struct RosNode {
 // time stamp of each transform, in seconds.
 [[nodiscard]] Buffer transform_message(const std::vector<std::string>& frames,
                                        std::uint32_t value = 0);
+// Likewise, with a value for each frame.
+using StampedFrame = std::pair<std::string, std::uint32_t>;
+[[nodiscard]] Buffer joined_transform_message(const std::vector<StampedFrame>& frames);
 
 // GUIDs take 16 octets, or 24 as they do up to ROS 2 Humble.
 [[nodiscard]] Buffer participant_info(const GuidPrefix& participant,

@@ -47,6 +47,15 @@ Buffer ros_payload(std::string_view topic, const RosMessage& message) {
     return payload;
 }
 
+Buffer joined_payload(const std::vector<RosMessage>& parts) {
+    std::vector<StampedFrame> frames;
+    for (const RosMessage& part : parts) {
+        for (const std::string& frame : part.frames)
+            frames.emplace_back(frame, part.value);
+    }
+    return joined_transform_message(frames);
+}
+
 // One part for each run of transforms with the same value.
 std::vector<RosMessage> read_transforms(ByteReader& in) {
     std::vector<RosMessage> parts;
@@ -88,10 +97,9 @@ std::vector<RosMessage> ros_messages(const AppReader& reader, const Delivered& s
     std::vector<RosMessage> parts =
         has_frames(reader.data.topic) ? read_transforms(in) : std::vector{RosMessage{in.u32()}};
     if (parts.empty()) parts.emplace_back();
-    const bool is_intact = parts.size() == 1
-                               ? ros_payload(reader.data.topic, parts.front()) == sample.words
-                               : in.ok() && in.remaining() == 0;
-    if (!is_intact) parts.front().value = malformed_value;
+    const Buffer expected =
+        parts.size() == 1 ? ros_payload(reader.data.topic, parts.front()) : joined_payload(parts);
+    if (expected != sample.words) parts.front().value = malformed_value;
     return parts;
 }
 
