@@ -76,6 +76,7 @@ struct Outcome {
     std::vector<ReaderRecord> readers;
     // A daemon is down, or the topic is out of the rules.
     std::vector<Period> daemon_down;
+    std::vector<Time> clean_stops;
     std::vector<Time> power_cuts;
     std::vector<Period> link_down;
     // At the end, for each running daemon. Empty: the player cannot list a store.
@@ -105,9 +106,9 @@ inline void Outcome::note(const Step& step, Time now) {
             readers[step.subject].started = now;
             break;
         case Action::cut_power:
-            power_cuts.push_back(now);
-            [[fallthrough]];
         case Action::stop_daemon:
+            (step.action == Action::cut_power ? power_cuts : clean_stops).push_back(now);
+            [[fallthrough]];
         case Action::kill_daemon:
         case Action::withdraw_topic:
             if (open_downtimes_++ == 0) daemon_down.push_back({now, never});

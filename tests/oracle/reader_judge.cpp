@@ -247,7 +247,7 @@ class ReaderJudge {
                model_.record_of_writer(operation).life.to < met + 1s;
     }
 
-    // The operation is lost in an outage that is too short to see, and its writer ends before it
+    // The operation is lost in an outage that is too short to see, and its writer exits before it
     // need have discovered the reader. The daemon then has to serve in its place.
     [[nodiscard]] bool ends_in_discovery_unheard(std::size_t operation) const {
         const WriterRecord& writer = model_.record_of_writer(operation);
@@ -255,7 +255,8 @@ class ReaderJudge {
         const auto hides = [&](const Period& down) {
             return down.overlaps({written, written}) && down.to < down.from + 150ms;
         };
-        return writer.life.to < std::max(record_.started, writer.life.from) + 4s &&
+        return !writer.has_crashed &&
+               writer.life.to < std::max(record_.started, writer.life.from) + 4s &&
                std::ranges::any_of(model_.outcome.link_down, hides);
     }
 

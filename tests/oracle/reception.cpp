@@ -63,7 +63,8 @@ bool share_clock(const Model& model, std::size_t older, std::size_t newer) {
 bool may_know_forgetful_daemon(const Model& model, std::size_t operation, const Period& down) {
     const Time started = model.record_of_writer(operation).life.from;
     return started < down.from && down.to < down.from + daemon_lease &&
-           down.from < matched_at(model, operation);
+           down.from < matched_at(model, operation) &&
+           std::ranges::count(model.outcome.clean_stops, down.from) == 0;
 }
 
 // Whether the newer operation waits for a start of the daemon, which then reaches both writers.
