@@ -239,6 +239,7 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"the link to a publisher drops just after the repeat of its map", 173870627},
         {"a new frame crosses the replay to the second subscriber of a process", 119138840},
         {"a remote node crashes between the probes of its two publishers of a map", 65305436},
+        {"the publisher of the newer map falls silent in its window", 38857476},
         {"a frame crosses a repeat, and the publisher's next message omits it", 189420783},
         {"a repeat has a frame whose timestamp and arrival disagree", 165350619},
         {"a served process gets a second subscriber during an outage", 68034957},

@@ -40,7 +40,9 @@ class RepeatCheck {
             return order_.replayed.contains(series_) ||
                    !(may_risk_missed || (risks_unheard && is_unlikely));
         }
-        if (may_risk_missed || risks_unheard || has_disputed_order()) return false;
+        if (may_risk_missed || risks_unheard || has_disputed_order() ||
+            round_.has_newer_silent_map(sample_))
+            return false;
         return may_be_rejected() || writers_may_have_sent_older();
     }
 
@@ -105,9 +107,7 @@ class RepeatCheck {
         const auto last = order_.sent.find(series_);
         if (last == order_.sent.end()) return false;
         OrderedValue sent = round_.value_of(last->second);
-        // A map that the reader also has from its publisher does not become older by a silence.
-        const WriterState& writer = round_.writer(sent.id.writer);
-        if (rule_.is_one_map && writer.is_heard && !writer.has_ended) sent.is_live = true;
+        sent.is_live = sent.is_live || round_.is_map_of_silent(last->second);
         // A value that counts as a write-dispose now may have been sent before its writer's end.
         OrderedValue as_written = sent;
         as_written.is_dispose = last->second.lifecycle != Lifecycle::data;

@@ -45,6 +45,7 @@ void Round::survey(std::span<const store::ListedSample> page, bool is_own) {
         note_numbering(sample);
         if (writer(source).autodisposes_after.value != 0 && sample.lifecycle == Lifecycle::data)
             autodisposed_values_[{source, sample.instance}] = sample.arrival;
+        if (is_map_of_silent(sample)) note_silent_map(sample);
         if (!is_value(sample)) continue;
         if (drops_older && is_own && !may_precede_replay(sample)) {
             if (writer(source).is_end_noticed_late) note_replayed(sample);
@@ -96,6 +97,12 @@ bool Round::may_precede_replay(const store::ListedSample& sample) const {
         return true;
     // A live writer's history may also hold a value that the store has discarded.
     return input_.rule.is_one_map || sample.arrival > state.heard_after || has_live_history_;
+}
+
+void Round::note_silent_map(const store::ListedSample& sample) {
+    OrderedValue map = value_of(sample);
+    map.is_live = true;
+    silent_maps_.note(sample.instance, map);
 }
 
 void Round::note_known(const Guid& source) {
@@ -375,6 +382,18 @@ bool Round::is_write_dispose(const store::ListedSample& sample) const {
 
 bool Round::is_replaced(const store::ListedSample& sample) const {
     return newest_.outdates(input_.rule, sample.instance, value_of(sample), store::max_arrival);
+}
+
+bool Round::is_map_of_silent(const store::ListedSample& sample) const {
+    if (!input_.rule.is_one_map) return false;
+    const WriterState& state = writer(sample.id.writer);
+    return state.is_heard && !state.is_live && !state.has_ended && !state.is_foreign;
+}
+
+bool Round::has_newer_silent_map(const store::ListedSample& sample) const {
+    OrderedValue map = value_of(sample);
+    map.is_live = map.is_live || is_map_of_silent(sample);
+    return silent_maps_.outdates(input_.rule, sample.instance, map, store::max_arrival);
 }
 
 bool Round::follows_heard_value(const store::ListedSample& sample) const {

@@ -86,6 +86,10 @@ class Round {
     [[nodiscard]] bool is_autodispose(const store::ListedSample& sample) const;
     // Whether the round knows a newer value of the sample's instance.
     [[nodiscard]] bool is_replaced(const store::ListedSample& sample) const;
+    // Whether the reader may have the map from a publisher that is silent, but has not ended. Such
+    // a map does not become older at that reader.
+    [[nodiscard]] bool is_map_of_silent(const store::ListedSample& sample) const;
+    [[nodiscard]] bool has_newer_silent_map(const store::ListedSample& sample) const;
     // Whether the reader may have a newer value from another writer, which the search does not
     // judge after the sample.
     [[nodiscard]] bool follows_heard_value(const store::ListedSample& sample) const;
@@ -110,6 +114,7 @@ class Round {
     void note_replayed(const store::ListedSample& sample);
     void note_numbering(const store::ListedSample& sample);
     void note_known(const Guid& source);
+    void note_silent_map(const store::ListedSample& sample);
     [[nodiscard]] WriterState& update(const Guid& source);
     [[nodiscard]] bool precedes_restart(const store::ListedSample& sample) const;
     [[nodiscard]] bool is_held(const store::ListedSample& sample, SequenceRange announced) const;
@@ -134,6 +139,7 @@ class Round {
     // By source and instance, the last value of the writers whose operations the reader misreads.
     std::map<std::pair<Guid, std::uint64_t>, SequenceNumber> last_values_;
     NewestValues misread_disposes_;  // of those writers
+    NewestValues silent_maps_;       // see is_map_of_silent(); each counts as live
     // With RoundInput::may_have_crossed_values(): by instance, the last arrival and its value.
     std::map<std::uint64_t, std::pair<Arrival, OrderedValue>> last_arrived_;
 
