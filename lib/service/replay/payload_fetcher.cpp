@@ -94,12 +94,21 @@ bool is_disposed_value(const store::ReadSample& sample,
     return !disposer.is_foreign && !disposer.is_withheld;
 }
 
-// A repeat corrects the daemon's own older value, and a coherent set is sent whole.
+// Whether the sample is a repeat, and an older value of the daemon's may have preceded it.
+bool is_correction(const store::ListedSample& sample, const LateReader& reader) {
+    const std::uint64_t series = reader.rule.series_of(sample.instance, sample.id.writer);
+    return reader.decision.repeats.contains(sample.arrival) &&
+           (reader.settling.round_doubts().order.may_have_sent(series) ||
+            reader.settling.doubts().order.may_have_sent(series));
+}
+
+// A correction is sent at any risk, and a coherent set is sent whole.
 bool may_overwrite(const store::ReadSample& sample,
+                   std::uint64_t instance,
                    const LateReader& reader,
                    const std::vector<OrderedValue>& missed) {
     return std::ranges::any_of(missed, [&](const OrderedValue& value) {
-        return !sample.meta.coherent_set && !reader.decision.repeats.contains(sample.arrival) &&
+        return !sample.meta.coherent_set && !is_correction(listed_of(sample, instance), reader) &&
                reader.rule.outdates(value, reader.round.value_of(listed_of(sample, 0)));
     });
 }
@@ -295,7 +304,7 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
         rtps::ReplaySample& replay =
             samples.emplace_back(to_replay(sample, read.bytes, group, reader.data.vendor, form));
         replay.source_timestamp = vary_timestamp(replay.source_timestamp, variant);
-        if (may_overwrite(sample, reader, missed) ||
+        if (may_overwrite(sample, replay.instance, reader, missed) ||
             is_outdated_repeat(listed_of(sample, replay.instance), reader, *delivery)) {
             skipped.add(ArrivalRange{sample.arrival, sample.arrival});
             replay.available = false;
@@ -337,7 +346,9 @@ bool PayloadFetcher::screen_frames(const Target& to, const Stored& sample, Outgo
     const ServedGroup& group = to.delivery.group();
     const Guid& source = sample.meta.id.writer;
     const ByteView crossed = reader.settling.frames().crossed_by(source);
-    const Buffer message = wire::with_frames_of(sample.payload, crossed);
+    const Buffer joined =
+        crossed.empty() ? Buffer{} : wire::with_frames_of(sample.payload, crossed);
+    const ByteView message = crossed.empty() ? ByteView(sample.payload) : ByteView(joined);
     const std::set<std::string> frames = placed_frames(message);
     const std::map<std::string, Guid> newer = facts_.newer_frames(group, source, frames, reader);
     std::set<std::string> outdated;

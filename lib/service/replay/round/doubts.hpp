@@ -88,6 +88,9 @@ struct Reordering {
     [[nodiscard]] bool follows_replay() const {
         return !sent.empty() || unknown_after != store::max_arrival;
     }
+    [[nodiscard]] bool may_have_sent(std::uint64_t one) const {
+        return sent.contains(one) || replayed.contains(one) || unknown_after != store::max_arrival;
+    }
     [[nodiscard]] bool is_only_sent() const {
         return competing.empty() && overtaken.empty() && !may_be_rejected &&
                unknown_after == store::max_arrival;
