@@ -32,6 +32,7 @@ struct Facts : DeliveryFacts {
                                              const LateReader&) const override {
         return {};
     }
+    std::map<Guid, MonoTime> unseen_returns(const LateReader&) const override { return {}; }
     std::set<std::string> frames_of(const Guid&) const override { return {}; }
     bool has_unseen_writer(const LateReader&, bool) const override { return has_unrecorded_writer; }
     WriterEvidence evidence(const Guid&, const LateReader&, MonoTime) const override {

@@ -40,6 +40,7 @@ EndedWriter describe_end(ServedGroup& group,
                          MonoTime last_heard) {
     EndedWriter ended{&group, writer.data.guid, writer.source, last_heard};
     if (status) ended.first_held = first_held(writer, *status);
+    ended.location = writer.location;
     ended.relies_on_service = discovery::relies_on_service(writer.data);
     ended.is_unheard = !has_all_samples(writer, status);
     ended.is_empty = status && status->heartbeat_seen &&

@@ -508,7 +508,7 @@ void Delivery::on_writer_found(const SourceWriter& writer, MonoTime now) {
 
 void Delivery::on_writer_answered(const SourceWriter& writer, SequenceRange held, MonoTime now) {
     for (auto& [guid, reader] : readers_) {
-        reader.settling.on_answer(writer.data.guid, held, now);
+        reader.settling.on_answer(scope(reader, now), writer.data.guid, held);
         if (group_.policy.is_cover()) reader.withheld.erase(writer.source);
     }
 }

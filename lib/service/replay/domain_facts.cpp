@@ -584,6 +584,17 @@ bool DomainFacts::has_unseen_writer(const LateReader& reader, bool counts_unhear
     });
 }
 
+std::map<Guid, MonoTime> DomainFacts::unseen_returns(const LateReader& reader) const {
+    std::map<Guid, MonoTime> writers;
+    for (const LostWriters::Entry& lost : from_.lost_writers.all()) {
+        if (lost.link_returned > reader.present_since && lost.offered.topic == reader.data.topic &&
+            discovery::match(lost.offered, reader.data) == discovery::MismatchReason::none &&
+            discovery::could_discover(lost.location, reader.location))
+            writers.emplace(lost.writer, lost.link_returned);
+    }
+    return writers;
+}
+
 bool DomainFacts::may_have_met_unseen(const Guid& source, const LateReader& reader) const {
     const PublisherLife& life = from_.publishers.life_of(source);
     const bool has_ended_earlier = has_ended_in_earlier_run(life);
@@ -714,26 +725,37 @@ std::vector<const ServedGroup*> DomainFacts::competing_groups(const ServedGroup&
     return found;
 }
 
+std::vector<Guid> DomainFacts::rivals_of(const ServedGroup& group,
+                                         const Guid& source,
+                                         const LateReader& reader) const {
+    std::vector<Guid> rivals;
+    for (const ServedGroup* competing : competing_groups(group, reader)) {
+        for (const Guid& author : competing->authors) {
+            if (author != source && !is_foreign(*competing, from_.publishers.of(author), reader))
+                rivals.push_back(author);
+        }
+    }
+    return rivals;
+}
+
+OrderedValue DomainFacts::frame_of(const Guid& author, const std::string& frame) const {
+    return frame_value(author, from_.publishers.life_of(author), frame, from_.progress);
+}
+
 std::map<std::string, Guid> DomainFacts::newer_frames(const ServedGroup& group,
                                                       const Guid& source,
                                                       const std::set<std::string>& frames,
                                                       const LateReader& reader) const {
     OrderingRule rule = reader.rule;
     rule.is_per_writer = false;
-    const auto frame_of = [this](const Guid& author, const std::string& frame) {
-        return frame_value(author, from_.publishers.life_of(author), frame, from_.progress);
-    };
     std::map<std::string, Guid> newer;
-    for (const ServedGroup* rival : competing_groups(group, reader)) {
-        for (const Guid& author : rival->authors) {
-            const Publisher& other = from_.publishers.of(author);
-            if (author == source || is_foreign(*rival, other, reader)) continue;
-            for (const std::string& frame : frames) {
-                if (!other.frames.contains(frame)) continue;
-                const Guid& newest = newer.contains(frame) ? newer.at(frame) : source;
-                const OrderedValue known = frame_of(newest, frame);
-                if (is_newer_frame(rule, frame_of(author, frame), known)) newer[frame] = author;
-            }
+    for (const Guid& rival : rivals_of(group, source, reader)) {
+        const Publisher& other = from_.publishers.of(rival);
+        for (const std::string& frame : frames) {
+            if (!other.frames.contains(frame)) continue;
+            const Guid& newest = newer.contains(frame) ? newer.at(frame) : source;
+            if (is_newer_frame(rule, frame_of(rival, frame), frame_of(newest, frame)))
+                newer[frame] = rival;
         }
     }
     return newer;
@@ -743,17 +765,14 @@ bool DomainFacts::is_disputed(const ServedGroup& group,
                               const Guid& source,
                               const std::string& frame,
                               const LateReader& reader) const {
-    const std::optional<WriteOrder> own = from_.publishers.of(source).order_of(frame);
-    return own &&
-           std::ranges::any_of(competing_groups(group, reader), [&](const ServedGroup* rival) {
-               return std::ranges::any_of(rival->authors, [&](const Guid& author) {
-                   const Publisher& other = from_.publishers.of(author);
-                   const std::optional<WriteOrder> theirs = other.order_of(frame);
-                   return author != source && theirs && other.is_live() &&
-                          !other.inherited_frames.contains(frame) &&
-                          !is_foreign(*rival, other, reader) && theirs->may_be_newer_than(*own);
-               });
-           });
+    if (!from_.publishers.of(source).frames.contains(frame)) return false;
+    const OrderedValue own = frame_of(source, frame);
+    return std::ranges::any_of(rivals_of(group, source, reader), [&](const Guid& rival) {
+        if (!from_.publishers.of(rival).frames.contains(frame)) return false;
+        const OrderedValue theirs = frame_of(rival, frame);
+        return theirs.is_live && !have_one_clock(theirs, own) &&
+               theirs.order.may_be_newer_than(own.order);
+    });
 }
 
 std::set<std::string> DomainFacts::frames_of(const Guid& source) const {

@@ -9,6 +9,7 @@
 #include "service/cover/cover_judge.hpp"
 #include "service/peers/peer_services.hpp"
 #include "service/replay/late_reader.hpp"
+#include "service/replay/lost_writers.hpp"
 #include "service/replay/reachability.hpp"
 #include "service/replay/reader_progress.hpp"
 
@@ -27,6 +28,7 @@ class DomainFacts final : public DeliveryFacts {
         const CoverJudge& cover;
         const PeerServices& peers;
         const Reachability& reachability;
+        const LostWriters& lost_writers;
         const ReaderProgress& progress;
     };
     DomainFacts(const Context& context, const Sources& sources)
@@ -58,6 +60,7 @@ class DomainFacts final : public DeliveryFacts {
                                                            const Guid& source,
                                                            const std::set<std::string>& frames,
                                                            const LateReader& reader) const override;
+    [[nodiscard]] std::map<Guid, MonoTime> unseen_returns(const LateReader& reader) const override;
     [[nodiscard]] std::set<std::string> frames_of(const Guid& source) const override;
     [[nodiscard]] bool has_unseen_writer(const LateReader& reader,
                                          bool counts_unheard) const override;
@@ -91,7 +94,7 @@ class DomainFacts final : public DeliveryFacts {
     // Nothing: the writer is on this machine, or has had time to discover its readers again.
     [[nodiscard]] std::optional<WriterSilence> recent_silence(const SourceWriter& writer,
                                                               MonoTime now) const;
-    // Whether another live publisher has the frame with a later timestamp than the source.
+    // Whether another live publisher has the frame with a later timestamp from another clock.
     [[nodiscard]] bool is_disputed(const ServedGroup& group,
                                    const Guid& source,
                                    const std::string& frame,
@@ -100,6 +103,11 @@ class DomainFacts final : public DeliveryFacts {
     [[nodiscard]] bool sends_key_hashes(const Guid& source) const;
 
   private:
+    // The other authors of the topic whose samples the reader can get.
+    [[nodiscard]] std::vector<Guid> rivals_of(const ServedGroup& group,
+                                              const Guid& source,
+                                              const LateReader& reader) const;
+    [[nodiscard]] OrderedValue frame_of(const Guid& author, const std::string& frame) const;
     // Whether crash cover withholds the source from the reader, whatever its launch answers and
     // whichever other writers there are.
     [[nodiscard]] bool is_uncovered(const ServedGroup& group,

@@ -17,6 +17,8 @@ namespace {
 std::map<Guid, MonoTime> unheard_ends(const ReaderScope& scope) {
     if (!scope.decider().has_windows()) return {};
     std::map<Guid, MonoTime> ends = scope.reader.settling.unheard().ended();
+    for (const auto& [writer, link_returned] : scope.facts.unseen_returns(scope.reader))
+        ends[writer] = link_returned;
     for (const auto& [writer, pair] : scope.reader.settling.pairs()) {
         if (pair.answer() != Pair::Answer::none) continue;
         const WriterEvidence known = scope.evidence(writer, pair);

@@ -47,7 +47,7 @@ void Pair::ask(const WriterEvidence& known, MonoTime now) {
 void Pair::on_answer(SequenceRange held, MonoTime now) {
     const Answer before = std::exchange(answer_, Answer::given);
     has_ended_ = has_returned_ = has_competed_in_silence_ = false;
-    if (before == Answer::given) return;
+    if (!std::exchange(is_asked_again_, false) && before == Answer::given) return;
     // Fast DDS lowers its last number when it drops an unregistered instance.
     const SequenceNumber last = std::max(held.last, received_);
     held_ = {held.empty() ? next(last) : held.first, last};

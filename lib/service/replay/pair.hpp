@@ -106,6 +106,8 @@ class Pair {
     // The caller probes the writer. One that has been silent since its last probe is not awaited.
     void ask(const WriterEvidence& known, MonoTime now);
     void on_answer(SequenceRange held, MonoTime now);
+    // The next answer replaces the one that was given.
+    void ask_again() { is_asked_again_ = true; }
     void on_end(const EndedWriter& ended, Doubts& doubts);
     // Returns whether to probe the writer.
     [[nodiscard]] bool step(const WriterEvidence& known,
@@ -160,6 +162,7 @@ class Pair {
     bool is_last_probe_{false};  // the window had ended at `probed_`
     bool has_window_{false};
     bool has_ended_{false};
+    bool is_asked_again_{false};
     bool has_returned_{false};  // before `asked_`; see has_returned_unanswered()
     bool is_assumed_{false};
     bool has_competed_in_silence_{false};  // see on_silence()

@@ -56,6 +56,7 @@ Replay::Replay(Context& context,
               cover,
               peers,
               reachability_,
+              lost_writers_,
               progress_}),
       writers_(context, participant, progress_),
       deliveries_(context, progress_, facts_),
@@ -124,10 +125,23 @@ void Replay::carry_out(Delivery& delivery, DeliveryAction& action, Now now) {
 
 // --- writers
 
+// Since when the writer has existed unheard. max(): it is new, or on this machine.
+MonoTime Replay::unheard_since(const SourceWriter& writer, Now now) const {
+    if (writer.location.is_on_this_machine() || !writer.data.created.valid())
+        return MonoTime::max();
+    const Duration age = now.wall - to_wall_time(writer.data.created);
+    if (age <= Timing::unreachable) return MonoTime::max();
+    // The outage may have begun before the writer's creation.
+    const std::string& host = writer.location.host;
+    const MonoTime created = now.mono - age;
+    return reachability_.was_cut_off(host, created, created) ? reachability_.left(host) : created;
+}
+
 void Replay::on_writer_found(const Guid& writer, Now now) {
     const ServedGroup* const group = context_.groups.of_writer(writer);
     if (group == nullptr) return;
     const SourceWriter& source = group->writers.at(writer);
+    lost_writers_.on_found(source, unheard_since(source, now), now.mono);
     // Fast DDS matches its own endpoints more leniently than the standard does.
     if (source.data.vendor == vendor::eprosima && source.ingest_reader == EntityId{})
         match_all(group->meta.key.topic, nullptr, now);
@@ -148,6 +162,8 @@ void Replay::on_writer_answered(const Guid& writer, SequenceRange held, Now now)
 
 void Replay::on_writer_ended(const EndedWriter& ended, Now now) {
     probe_readers(*ended.group, now);
+    if (context_.groups.of_writer(ended.writer) == nullptr)
+        lost_writers_.on_removed(ended, now.mono);
     // Until the lease of a crashed writer ends, each probe reports the crash again.
     const bool is_news = reported_crashes_.insert(ended.writer).second;
     const auto is_gone = [this](const Guid& writer) {
@@ -311,6 +327,7 @@ void Replay::note_silent_writers(const ServedGroup& group, MonoTime now) {
     for (const auto& [guid, writer] : group.writers) {
         const std::optional<WriterSilence> silence = facts_.recent_silence(writer, now);
         if (!silence) continue;
+        lost_writers_.on_outage(writer, silence->since, silence->until);
         for (Delivery* delivery : deliveries_.of_group(group)) {
             if (delivery->on_writer_silence(writer, *silence, now)) deliveries_.wake(*delivery);
         }

@@ -4,6 +4,7 @@
 
 #include "service/peers/host_polls.hpp"
 #include "service/replay/awaited_traffic.hpp"
+#include "service/replay/lost_writers.hpp"
 #include "service/replay/payload_fetcher.hpp"
 #include "service/replay/replay_writers.hpp"
 #include "service/ros/publishers.hpp"
@@ -111,6 +112,7 @@ class Replay {
     void hide_idle(Now now);
     // Disposes the group's replay writer, and goes on with one that nobody knows.
     void replace_writer(ServedGroup& group, Now now);
+    [[nodiscard]] MonoTime unheard_since(const SourceWriter& writer, Now now) const;
 
     // replay_readers.cpp
     [[nodiscard]] GuidPrefix process_of(const GuidPrefix& participant) const;
@@ -136,6 +138,7 @@ class Replay {
     const CoverJudge& cover_;
     PeerServices& peers_;
     Reachability reachability_;
+    LostWriters lost_writers_;
     HostPolls host_polls_;
     AwaitedTraffic awaited_;
     ReaderProgress progress_;

@@ -36,14 +36,6 @@ bool has_written(const ReaderScope& scope, const Guid& writer) {
     });
 }
 
-bool has_missed_samples(const ReaderScope& scope, const Guid& source) {
-    return std::ranges::any_of(scope.competing_groups(), [&](const ServedGroup* group) {
-        return std::ranges::any_of(group->missed.all(), [&](const MissedSamples::Entry& one) {
-            return one.last.writer == source;
-        });
-    });
-}
-
 // A writer that the daemon has not found again may still send a new reader its history. On
 // another host, it may not have discovered that reader either. `unsettled`: by the last run.
 void note_returning(const ReaderScope& scope,
@@ -308,8 +300,7 @@ void Settling::on_matched(const ReaderScope& scope, const SourceWriter& writer) 
     const bool is_back = was_served_earlier_ && may_be_news && served_ == MonoTime::min() &&
                          !writer.location.is_local && writer.appeared != MonoTime::min();
     if (is_back) served_ = scope.group.opened;
-    if (scope.group.authors.contains(writer.source) || has_missed_samples(scope, writer.source))
-        release_kept_back();
+    release_kept_back();
     // The reader may have discovered the writer before the daemon did; see check_backlogs().
     if (is_back || (served_ != MonoTime::min() && writer.samples == 0)) {
         unchecked_.insert(guid);
@@ -348,11 +339,19 @@ void Settling::open_discovery_window(const ReaderScope& scope, const SourceWrite
     gather_evidence(scope, writer.data.guid);
 }
 
-void Settling::on_answer(const Guid& writer, SequenceRange held, MonoTime now) {
+void Settling::on_answer(const ReaderScope& scope, const Guid& writer, SequenceRange held) {
     const auto pair = pairs_.find(writer);
     if (pair == pairs_.end()) return;
-    if (pair->second.answer() == Pair::Answer::none) release_kept_back();
-    pair->second.on_answer(held, now);
+    const Pair::Answer before = pair->second.answer();
+    if (before == Pair::Answer::none) release_kept_back();
+    pair->second.on_answer(held, scope.now);
+    // A delayed HEARTBEAT can pass for the answer. It omits later samples that have reached the
+    // reader before the daemon's own.
+    if (before != Pair::Answer::pending || round_doubts_.order.sent.empty() ||
+        scope.reader.state != LateReader::State::waiting)
+        return;
+    pair->second.ask_again();
+    probes_.emplace_back(action::ProbeWriter{writer});
 }
 
 // A live writer's map outranks the newer one of an ended or silent writer, so an answer from before
@@ -730,10 +729,7 @@ void Settling::rely_on(const ReaderScope& scope, const Guid& source, Arrival fir
 }
 
 void Settling::step(const ReaderScope& scope) {
-    const auto is_silent = [](const auto& one) {
-        return one.second.answer() == Pair::Answer::none;
-    };
-    const auto silent_before = std::ranges::count_if(pairs_, is_silent);
+    bool has_new_silence = false;
     for (auto& [writer, pair] : pairs_) {
         if (pair.is_assumed())
             assumption_ = "a short-lived writer may not have discovered the reader";
@@ -744,7 +740,9 @@ void Settling::step(const ReaderScope& scope) {
             note_autodispose(scope, pair, scope.evidence(writer, pair).heard);
         if (!pair.is_active() && pair.answer() != Pair::Answer::pending) continue;
         const WriterEvidence known = scope.evidence(writer, pair);
+        const bool was_pending = pair.answer() == Pair::Answer::pending;
         const bool probes = pair.step(known, scope.timing, scope.now, doubts_);
+        has_new_silence = has_new_silence || (was_pending && pair.answer() == Pair::Answer::none);
         if (known.has_backlog && doubts_.order.competing.contains(pair.traits.source))
             add_histories_since(scope, known.first_written);
         // A silent writer with a persistence GUID is back as another endpoint.
@@ -757,7 +755,7 @@ void Settling::step(const ReaderScope& scope) {
             probes_.emplace_back(action::Monitor{scope.reader.data.guid.prefix, scope.now});
         gather_evidence(scope, writer, end_of(pair.window(), known));
     }
-    if (std::ranges::count_if(pairs_, is_silent) > silent_before) ask_survivors(scope);
+    if (has_new_silence) ask_survivors(scope);
     monitor_link(scope);
     if (former_owners_.take_expired(scope.now) && scope.reader.has_replay)
         doubts_.order.may_be_rejected = true;

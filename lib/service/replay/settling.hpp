@@ -31,7 +31,7 @@ class Settling {
     // --- events
     // The reader or the writer has appeared or returned.
     void on_matched(const ReaderScope& scope, const SourceWriter& writer);
-    void on_answer(const Guid& writer, SequenceRange held, MonoTime now);
+    void on_answer(const ReaderScope& scope, const Guid& writer, SequenceRange held);
     void on_end(const ReaderScope& scope, const EndedWriter& ended);
     // The reader's silence is no outage yet, but the daemon may not live to see how it ends.
     void on_probes_missed(MonoTime since) {
