@@ -50,6 +50,22 @@ TEST_CASE("an autodisposing writer behind the reader's link is not taken for end
         33.339 link returns)") == "0");
 }
 
+TEST_CASE("a log is not resent to a KEEP_LAST reader into a link that has just failed") {
+    CHECK(replayed(R"(
+        topic keep_all
+        world two_hosts seed=38859865
+        0 w0 starts fast_dds transient depth=10
+        0.254 w0 writes 0 0 0
+        30.085 w0 writes 0 0 0 0 0 every=0.010
+        30.126 r0 starts fast_dds transient_local depth=1 remote
+        30.136 w0 writes 0 0 every=0.010
+        33.037 w0 writes 0
+        33.047 link drops
+        38.753 w1 starts cyclone transient depth=1 remote
+        39.249 w1 writes 0
+        47.138 link returns)") == "");
+}
+
 TEST_CASE("a reader that is found long after its creation waits for the writers of its host") {
     CHECK(replayed(R"(
         topic depth=1

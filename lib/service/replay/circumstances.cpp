@@ -30,6 +30,11 @@ Circumstances reader_readiness(const ReaderScope& scope) {
     return result;
 }
 
+// At such a reader, even a log can overwrite a value.
+bool keeps_last(const LateReader& reader) {
+    return reader.rule.kind != OrderingRule::Kind::log && !reader.is_daemon();
+}
+
 // Whether the daemon would send a value, which a sample that it has not seen yet may outdate.
 // A history is sent in order with the other groups, so it must not be decided before them.
 bool may_send_outdated(const ReaderScope& scope) {
@@ -172,12 +177,10 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
     const bool may_repeat = is_resend || !reader.settling.doubts().order.competing.empty();
     const bool sends_value = may_be_outdated || (may_repeat && wants_newest(group, reader));
     if (sends_value) result.new_writers_until = new_writers_until(scope);
-    // A log can also overwrite a value at a KEEP_LAST reader.
-    const bool keeps_last = reader.rule.kind != OrderingRule::Kind::log && !reader.is_daemon();
-    if (keeps_last && !wants_newest(group, reader) && order.sent.empty())
+    if (keeps_last(reader) && !wants_newest(group, reader) && order.sent.empty())
         result.new_writers_until = announcements_until(scope);
     const bool ends_with_newest =
-        keeps_last && (is_resend || reader.was_cut_off || reader.is_found_late());
+        keeps_last(reader) && (is_resend || reader.was_cut_off || reader.is_found_late());
     const bool awaits_links = (sends_value || ends_with_newest) && order.sent.empty();
     if (awaits_links) result.returning_until = std::max(result.returning_until, link_until(scope));
     // Such a resend, and the first round of crash cover, also wait for the writers' links.
@@ -200,7 +203,9 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
 // remote reader must have been heard just now, except for an urgent repeat.
 MonoTime probe_until(const ReaderScope& scope) {
     const LateReader& reader = scope.reader;
-    if (reader.location.is_on_this_machine() || !wants_newest(scope.group, reader) ||
+    const bool may_overwrite =
+        wants_newest(scope.group, reader) || (keeps_last(reader) && reader.request.is_resend_only);
+    if (reader.location.is_on_this_machine() || !may_overwrite ||
         !reader.settling.round_doubts().order.sent.empty())
         return MonoTime::min();
     const MonoTime heard = scope.facts.last_heard(reader);
