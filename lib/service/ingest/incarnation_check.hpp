@@ -39,6 +39,15 @@ class IncarnationCheck {
         return later > rounding || (is_exact_ && sample.number == last_ && later < -rounding);
     }
 
+    // For a sample under an unknown number: whether another daemon's copy has a higher number, and
+    // is older.
+    [[nodiscard]] bool follows_copy(const rtps::ReceivedSample& sample) const {
+        const auto copy = written_.upper_bound(sample.number);
+        return !sample.irrelevant && sample.source_timestamp.valid() && last_.value == 0 &&
+               copy != written_.end() &&
+               to_wall_time(sample.source_timestamp) > to_wall_time(copy->second) + rounding;
+    }
+
   private:
     // An application's own timestamps can be a little older, or count from another epoch.
     [[nodiscard]] bool is_of_earlier_run(WallTime written) const {

@@ -284,7 +284,10 @@ const discovery::EndpointData* WriterTable::on_resumed(const store::WriterResume
     // same writer for a restarted one.
     const bool is_same =
         !resumed.is_exact && sources_.of(writer.source).endpoint == writer.data.guid;
-    const bool is_checked = writer.is_resumed && writer.source != writer.data.guid && !is_same;
+    // The store may have only copies, without the samples before them.
+    const bool has_copies = !resumed.written.empty() && resumed.writer.restarted_after == 0;
+    const bool is_checked =
+        (writer.is_resumed || has_copies) && writer.source != writer.data.guid && !is_same;
     writer.stored_through =
         is_checked ? SequenceNumber{} : std::max(writer.stored_through, resumed.writer.last_safe);
     if (is_checked) {
@@ -491,7 +494,8 @@ bool WriterTable::is_unknown(ServedGroup& group,
     if (found == checks_.end()) return true;
     if (restarted.contains(sample.writer)) return false;
     IncarnationCheck& check = found->second;
-    if (!check.knows(sample.number)) {
+    const bool follows_copy = check.follows_copy(sample);
+    if (!check.knows(sample.number) && !follows_copy) {
         sample.first = std::max(sample.first, next(check.last()));
         checks_.erase(found);
         return true;
@@ -501,7 +505,7 @@ bool WriterTable::is_unknown(ServedGroup& group,
     const bool is_behind = !sample.irrelevant && status && status->heartbeat_seen &&
                            status->announced_last < check.last() &&
                            source.last_unregister < check.last();
-    if (!is_behind && !check.is_new(sample)) {
+    if (!follows_copy && !is_behind && !check.is_new(sample)) {
         // The writer has the database of its earlier run, and so the last samples of that run.
         if (!sample.irrelevant) sources_.on_stayed(source.source);
         parts_.recorder.pass(group.handle, sample);
