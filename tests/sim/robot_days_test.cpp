@@ -200,6 +200,7 @@ TEST_CASE("robot days: rare situations of crash cover beyond the usual seeds", "
         {"a remote broadcaster's lease expires after a restart of the daemon", 400842698},
         {"a subscriber finds a live publisher behind a returned link before the daemon", 195865142},
         {"a late backlog arrives after a live value that has replaced the daemon's", 182457157},
+        {"a confined node publishes, and crashes before it has named its writer", 101225339},
         {"a subscriber that starts in an unseen outage looks like a new one", 195867760},
     }));
     INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);
