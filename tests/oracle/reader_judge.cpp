@@ -418,9 +418,13 @@ class ReaderJudge {
             if (down.from < older.at - 2 * delivery_time ||
                 down.from > older.at + 2 * delivery_time + wait_for_crashed(older.at))
                 return false;
-            for (std::size_t lost = newer + 1; lost < model_.scenario.operations.size(); ++lost) {
-                if (model_.written(lost) < down.to + 1s && model_.received(lost) == never &&
-                    matches(model_.writer_of(lost), reader_))
+            for (std::size_t lost = 0; lost < model_.scenario.operations.size(); ++lost) {
+                // The daemon does not learn when a lost sample was written.
+                const bool may_be_newer =
+                    lost > newer || (model_.may_seem_alive(lost, down.to) &&
+                                     notice_deadline(model_, lost) > down.from);
+                if (may_be_newer && model_.written(lost) < down.to + 1s &&
+                    model_.received(lost) == never && matches(model_.writer_of(lost), reader_))
                     return true;
             }
             return false;
@@ -441,7 +445,9 @@ class ReaderJudge {
 
     // The reader's link failed then, and a writer beside the reader may have written unheard.
     [[nodiscard]] bool is_repeat_cut_off(const Sample& older, std::size_t newer) const {
-        return takes_history() && outage_before_repeat(older) && may_have_missed_newer(newer);
+        const bool has_crossed = older.at < model_.received(newer) + delivery_time;
+        return (takes_history() || has_crossed) && outage_before_repeat(older) &&
+               may_have_missed_newer(newer);
     }
 
     // The end of a downtime that has prevented the repeat behind the daemon's older value.
@@ -487,19 +493,35 @@ class ReaderJudge {
         });
     }
 
-    // The daemon has overwritten a value before it could hear of that one or of the missed one, and
-    // repeats the value when it arrives. Nothing tells it when the reader got the missed one.
+    // The daemon has sent an older value before it could hear of a backlog and of a missed sample.
+    // Nothing tells it which of the three the reader got last.
+    [[nodiscard]] bool precedes_news(const Sample& older,
+                                     std::size_t backlog,
+                                     std::size_t missed) const {
+        return older.sender == Sender::daemon && older.operation < backlog &&
+               model_.received(missed) == never && older.at < model_.received(backlog) &&
+               older.at < notice_deadline(model_, backlog) &&
+               older.at < notice_deadline(model_, missed);
+    }
+
+    // With a key, the daemon then repeats the backlog.
     [[nodiscard]] bool is_missed_before_late_repeat(const Sample& repeat,
                                                     std::size_t missed) const {
-        bool had_value = false;
-        return std::ranges::any_of(record_.samples, [&](const Sample& one) {
-            had_value = had_value || (one.sender == Sender::writer && rank(one) == rank(repeat));
-            return had_value && one.sender == Sender::daemon && rank(one) < rank(repeat) &&
-                   model_.instance_of(one.operation) == model_.instance_of(missed) &&
-                   one.at < model_.received(repeat.operation) &&
-                   one.at < notice_deadline(model_, repeat.operation) &&
-                   one.at < notice_deadline(model_, missed) && repeat.at < one.at + 15s;
-        });
+        return topic_.keys != 0 && std::ranges::any_of(record_.samples, [&](const Sample& one) {
+                   return model_.instance_of(one.operation) == model_.instance_of(missed) &&
+                          precedes_news(one, repeat.operation, missed) && repeat.at < one.at + 15s;
+               });
+    }
+
+    // Without a key, the daemon repeats nothing.
+    [[nodiscard]] bool is_late_repeat_withheld(const Sample& older, std::size_t backlog) const {
+        for (std::size_t missed = 0; missed < model_.scenario.operations.size(); ++missed) {
+            if (topic_.keys == 0 && precedes_news(older, backlog, missed) &&
+                matches(model_.writer_of(missed), reader_) &&
+                notice_deadline(model_, missed) < older.at + 15s)
+                return true;
+        }
+        return false;
     }
 
     // Whether the value's own writer has disposed the instance by that time, and nothing revives
@@ -565,7 +587,8 @@ class ReaderJudge {
         } else if (may_seem_out_of_reach(newer)) {
             cause = Cause::seemed_confined;
         } else if (is_repeat_interrupted(older, newer) || is_repeat_cut_off(older, newer) ||
-                   is_repeat_lost_behind_link(older, newer)) {
+                   is_repeat_lost_behind_link(older, newer) ||
+                   is_late_repeat_withheld(older, newer)) {
             cause = Cause::missed_newer;
         }
         return cause;
@@ -699,7 +722,8 @@ class ReaderJudge {
         const bool is_live = last && last->sender == Sender::writer && is_sent_directly(newer) &&
                              record_.started < model_.written(last->operation);
         if (is_live || (last && follows_unseen_outage(*last))) return Cause::writers_crossed;
-        return may_have_missed_newer(newer) ? Cause::missed_newer : Cause::none;
+        return may_have_missed_newer(newer) || spares_cut_off_sibling(newer) ? Cause::missed_newer
+                                                                             : Cause::none;
     }
 
     // Whether the instance's state at the reader can be from a writer itself, which then outranks
@@ -793,14 +817,14 @@ class ReaderJudge {
                is_in_unseen_outage(model_.writer_of(sample.operation), sample.at, 500ms);
     }
 
-    // When the daemon has decided on the reader's first history at the latest.
-    [[nodiscard]] Time first_round_by() const {
+    // When the daemon has decided at the latest on a sample that was due from that time on.
+    [[nodiscard]] Time round_by(Time since) const {
         std::vector<Period> outages = model_.outcome.daemon_down;
         if (reader_.is_remote)
             outages.insert(
                 outages.end(), model_.outcome.link_down.begin(), model_.outcome.link_down.end());
         std::ranges::sort(outages, {}, &Period::from);
-        Time due = record_.started + time_to_rediscover;
+        Time due = std::max(record_.started, since) + time_to_rediscover;
         for (const Period& outage : outages) {
             if (outage.from <= due) due = std::max(due, outage.to + time_to_rediscover);
         }
@@ -825,8 +849,43 @@ class ReaderJudge {
                     record_.started < started + delivery_time &&
                     model_.written(operation) < record_.started);
         };
-        return std::ranges::any_of(model_.siblings_of(index_, operation, first_round_by()),
-                                   hinders);
+        return std::ranges::any_of(
+            model_.siblings_of(index_, operation, round_by(model_.written(operation))), hinders);
+    }
+
+    // A KEEP_LAST sibling that was there before an outage may have a newer sample than the daemon.
+    // Whatever is sent again, or sent when the link returns, would reach that sibling too.
+    [[nodiscard]] bool spares_cut_off_sibling(std::size_t operation) const {
+        const auto is_spared = [&](std::size_t index) {
+            Findings unused;
+            ReaderJudge sibling(model_, index, unused);
+            for (const Sample& sample : sibling.record_.samples)
+                sibling.had_.insert(rank(sample));
+            const auto is_back_with_it = [&](const Period& down) {
+                return sibling.record_.started < down.from && down.from < record_.started &&
+                       (has(operation) || record_.started < down.to + time_to_rediscover);
+            };
+            return sibling.reader_.depth != keep_all &&
+                   sibling.reader_.durability != Durability::volatile_kind &&
+                   std::ranges::any_of(model_.outcome.link_down, is_back_with_it) &&
+                   sibling.may_have_missed_newer(operation);
+        };
+        return reader_.is_remote &&
+               std::ranges::any_of(model_.siblings_of(index_, operation, record_.started),
+                                   is_spared);
+    }
+
+    // The writer has dropped the sample beside the reader, and a resend would overwrite the newer
+    // one at a sibling of depth 1.
+    [[nodiscard]] bool is_resend_hindered_by_sibling(std::size_t operation) const {
+        const Time dropped = held_until(model_, operation);
+        if (dropped == never || dropped < record_.started || !takes_history()) return false;
+        const Time due = round_by(dropped);
+        return std::ranges::any_of(
+            model_.siblings_of(index_, operation, due), [&](std::size_t sibling) {
+                const Reader& other = model_.scenario.readers[sibling];
+                return other.depth == 1 && other.durability != Durability::volatile_kind;
+            });
     }
 
     [[nodiscard]] Cause why_lacking(std::size_t operation) const {
@@ -843,7 +902,9 @@ class ReaderJudge {
             reader_.durability >= Durability::transient &&
             model_.written(operation) < record_.started)
             return Cause::shared_position;
-        if (is_hindered_by_sibling(operation)) return Cause::shared_position;
+        if (is_hindered_by_sibling(operation) || is_resend_hindered_by_sibling(operation) ||
+            spares_cut_off_sibling(operation))
+            return Cause::shared_position;
         return !announces_log() && may_have_missed_newer(operation) ? Cause::missed_newer
                                                                     : Cause::none;
     }
@@ -891,10 +952,34 @@ class ReaderJudge {
         return false;
     }
 
+    // Whether an outage has hidden the end of a remote writer without operations, and has ended
+    // after the operation was written. That writer may have come back only to the reader.
+    [[nodiscard]] bool has_lost_writer_without_operations(std::size_t operation) const {
+        for (std::size_t index = 0; index < model_.scenario.writers.size(); ++index) {
+            const Writer& writer = model_.scenario.writers[index];
+            const WriterRecord& record = model_.outcome.writers[index];
+            if (!model_.is_behind_link(writer) || !matches(writer, reader_) ||
+                record.life.to == never ||
+                std::ranges::count(model_.scenario.operations, index, &Operation::writer) > 0)
+                continue;
+            const auto hides = [&](const Period& down) {
+                const Time last_heard = std::min(record.life.to, down.from);
+                const Time back = down.to + time_to_rediscover;
+                return record.life.from < down.from && record.life.to < back &&
+                       down.overlaps({last_heard + shortest_lease, last_heard + owner_lease}) &&
+                       record_.started < last_heard + owner_lease &&
+                       model_.written(operation) < back;
+            };
+            if (std::ranges::any_of(model_.outcome.link_down, hides)) return true;
+        }
+        return false;
+    }
+
     // Whether the reader may have a newer operation that the daemon could not get. The daemon knows
     // neither the key nor the time of such an operation.
     [[nodiscard]] bool may_have_missed_newer(std::size_t operation) const {
         if (has(operation) && has_vanished_writer_without_operations()) return true;
+        if (has_lost_writer_without_operations(operation)) return true;
         for (std::size_t other = 0; other < model_.scenario.operations.size(); ++other) {
             const Writer& writer = model_.writer_of(other);
             if (!matches(writer, reader_) ||

@@ -25,6 +25,8 @@ Arrival Covered::in_doubt_after() const {
 void Covered::come(Arrival last) {
     lacked_through.reset();
     cut_off_writers.clear();
+    served = MonoTime::min();
+    has_left_in_earlier_run = false;
     if (is_there()) return;
     miss_also({until + 1, last});
     until = store::max_arrival;

@@ -2,6 +2,7 @@
 // had from the daemon or was present for, and the doubts that a restart must keep. Plain values.
 #pragma once
 
+#include "base/time.hpp"
 #include "model/source_numbers.hpp"
 #include "service/core/arrival_set.hpp"
 #include "service/core/series_filter.hpp"
@@ -49,6 +50,10 @@ struct Covered {
     std::optional<Arrival> lacked_through{};
     // Of a reader that has left: the writers on its host that were cut off with it. Not stored.
     std::vector<Guid> cut_off_writers{};
+    // Of a reader that has left: when it last acknowledged values of the daemon. Not stored.
+    MonoTime served{MonoTime::min()};
+    // The reader has left in an earlier run, so only `unconfirmed` names those writers. Not stored.
+    bool has_left_in_earlier_run{false};
     // Under crash cover: what live writers held for a reader that left before its first round. Not
     // stored.
     SourceNumbers left_to_writers{};

@@ -28,6 +28,23 @@ constexpr std::string_view other_type =
 constexpr std::string_view cure_of_other_type =
     "publish the topic again with the subscriber's version of the message type";
 
+// Only a discovered reader gets a sibling's samples in order with those of other groups, and ahead
+// of a live writer's.
+bool may_have_overheard_older(const ReaderScope& scope, const Siblings& readers) {
+    const LateReader& reader = scope.reader;
+    if (!reader.needs_repeats() || !scope.decider().has_windows() ||
+        !was_created_in_round(reader, readers))
+        return false;
+    const std::vector<const ServedGroup*> groups = scope.competing_groups();
+    const auto has_live_author = [](const ServedGroup* group) {
+        return std::ranges::any_of(group->writers, [&](const auto& entry) {
+            return group->authors.contains(entry.second.source);
+        });
+    };
+    return (groups.size() > 1 && was_undiscovered_in_round(reader, readers)) ||
+           std::ranges::any_of(groups, has_live_author);
+}
+
 }  // namespace
 
 void Delivery::enter(LateReader& reader, State state, std::string_view reason) {
@@ -144,11 +161,8 @@ void Delivery::add_reader(LateReader added, Now now) {
         reader.siblings_until = std::max(reader.siblings_until, sibling->siblings_until);
     if (known == nullptr && may_have_overheard_history(reader, readers_))
         reader.settling.on_history_overheard();
-    // Only a discovered reader gets the samples of several groups in their order.
-    if (known == nullptr && reader.needs_repeats() && decider_for(group_, reader).has_windows() &&
-        was_undiscovered_in_round(reader, readers_) &&
-        facts_.competing_groups(group_, reader).size() > 1)
-        reader.settling.on_values_overheard();
+    reader.may_have_overheard =
+        known == nullptr && may_have_overheard_older(scope(reader, now.mono), readers_);
     // Sibling readers may have begun before this one was discovered.
     if (reader.shares_position() && all_ask_for_history(readers_))
         actions_.emplace_back(action::ExpectSingleReader{});
@@ -463,6 +477,7 @@ void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
     note_progress(late);
     Covered& record = progress_.of(key_, reader);
     record.unconfirmed.erase(reader);  // this run has seen the outage itself
+    record.served = late.settling.served();
     record.cut_off_writers = late.settling.cut_off_writers(scope(late, last_heard));
     for (const Guid& writer : record.cut_off_writers)
         record.add_unconfirmed({{writer, store::max_arrival}});

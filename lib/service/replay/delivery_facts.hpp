@@ -41,7 +41,8 @@ class DeliveryFacts {
     // `counts_unheard`: also a recorded writer that has not said yet whether it has samples.
     [[nodiscard]] virtual bool has_unseen_writer(const LateReader& reader,
                                                  bool counts_unheard) const = 0;
-    // The lost writers that may have reached the reader again, each with the end of its outage.
+    // The lost writers that knew the reader's process and may have reached it again, each with the
+    // end of its outage.
     [[nodiscard]] virtual std::map<Guid, MonoTime> unseen_returns(
         const LateReader& reader) const = 0;
     // The groups whose values compete with those of `group` at the reader, `group` included.

@@ -53,6 +53,23 @@ bool waits_for_first_rounds(const LateReader* reader) {
            reader->settling.round_doubts().order.sent.empty();
 }
 
+// Adds the writers that may have given the sibling values which the daemon has not heard of.
+void add_unheard_of(const ReaderScope& around, LateReader::Request& request) {
+    const LateReader& sibling = around.reader;
+    MonoTime& link_returned = request.unheard_at_siblings;
+    link_returned = std::max(link_returned, sibling.settling.unheard().link_returned());
+    if (!sibling.settling.has_record()) return;
+    for (const ServedGroup* group : around.competing_groups()) {
+        for (const Guid& source : group->authors) {
+            const WriterState state = around.facts.writer_state(*group, source, sibling);
+            request.unseen_end_at_siblings =
+                std::max(request.unseen_end_at_siblings, state.ended_unseen);
+            if (state.was_beside_reader && sibling.was_cut_off)
+                link_returned = std::max(link_returned, sibling.appeared);
+        }
+    }
+}
+
 // The later arrivals may be newer than what the reader is sent, although no verdict has shown that.
 // Repeats are the newest values, and the tail is not compared with other writers' values.
 Arrival unjudged_newer_after(const LateReader& reader) {
@@ -148,10 +165,12 @@ void Delivery::reopen(LateReader& reader, MonoTime now) {
         (doubts.lacks.empty() || doubts.reason == resend_after_drop))
         reader.settling.on_not_served();
     const auto is_sending = [&](const ServedGroup* group) {
-        return group->state == ServedGroup::State::open &&
+        if (group->state != ServedGroup::State::open) return false;
+        const rtps::ReplayWriter& writer = facts_.replay_writer(*group);
+        return may_hold_overheard(reader, writer) ||
                std::ranges::any_of(readers_, [&](const auto& one) {
                    return (one.first == guid || reader.shares_position()) &&
-                          facts_.replay_writer(*group).first_unacknowledged(one.first);
+                          writer.first_unacknowledged(one.first);
                });
     };
     // The order can be checked only when all that may reach the reader is acknowledged, in any
@@ -317,8 +336,7 @@ void Delivery::note_sibling_gaps(LateReader& reader, MonoTime now) const {
             request.reaches_older_sibling = true;
         std::ranges::copy(missed_values(scope(sibling, now)),
                           std::back_inserter(request.missed_at_siblings));
-        request.unheard_at_siblings =
-            std::max(request.unheard_at_siblings, sibling.settling.unheard().link_returned());
+        add_unheard_of(scope(sibling, now), request);
     }
 }
 

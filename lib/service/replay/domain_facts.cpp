@@ -585,9 +585,12 @@ bool DomainFacts::has_unseen_writer(const LateReader& reader, bool counts_unhear
 }
 
 std::map<Guid, MonoTime> DomainFacts::unseen_returns(const LateReader& reader) const {
+    const discovery::RemoteParticipant* owner = from_.replay.spdp().find(reader.data.guid.prefix);
+    if (owner == nullptr) return {};
     std::map<Guid, MonoTime> writers;
     for (const LostWriters::Entry& lost : from_.lost_writers.all()) {
-        if (lost.link_returned > reader.present_since && lost.offered.topic == reader.data.topic &&
+        if (lost.link_returned != MonoTime::min() && owner->found < lost.lost &&
+            lost.offered.topic == reader.data.topic &&
             discovery::match(lost.offered, reader.data) == discovery::MismatchReason::none &&
             discovery::could_discover(lost.location, reader.location))
             writers.emplace(lost.writer, lost.link_returned);

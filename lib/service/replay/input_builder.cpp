@@ -58,7 +58,7 @@ void add_unheard(const ReaderScope& scope, WallTime now, RoundInput& input) {
         !(is_keep_last || reader.rule.drops_older() || only_repeats) || supplements_log(scope))
         return;
     const std::map<Guid, MonoTime> ends = unheard_ends(scope);
-    std::optional<MonoTime> until;
+    std::optional<MonoTime> until = reader.request.unseen_end_at_siblings;
     for (const auto& [writer, end] : ends)
         until = std::max(until, std::optional(end));
     MonoTime link_returned =
@@ -84,7 +84,10 @@ void add_unheard(const ReaderScope& scope, WallTime now, RoundInput& input) {
     input.reader.left_at = reader.request.left_at;
     input.reader.has_had_round =
         reader.entry == LateReader::Entry::stayed && !reader.request.was_never_served;
-    input.gaps.was_matched = reader.settling.unheard().has_writer_of_last_run();
+    // A first history would also reach the older sibling.
+    input.gaps.was_matched = reader.settling.unheard().has_writer_of_last_run() ||
+                             (reader.request.reaches_older_sibling &&
+                              reader.request.unheard_at_siblings != MonoTime::min());
     input.gaps.unheard_after = std::max(scope.progress.arrival_at(*until), input.backlog.last);
     input.gaps.unheard_until = now - (scope.now - std::max(*until, scope.group.opened));
     const auto& unanswered = reader.settling.unheard().unanswered();
@@ -120,6 +123,8 @@ void add_writers(const ReaderScope& scope, const ServedGroup& group, RoundInput&
             state.heard_after = 0;
             input.reader.has_other_input = true;
         }
+        state.had_window =
+            reader.entry == LateReader::Entry::returned && reader.settling.may_be_unsettled(source);
         input.writers[source] = state;
     }
 }

@@ -46,8 +46,9 @@ struct LateReader {
         bool is_resend_only{false};
         bool spares_sibling{false};  // so only the newest values are resent
         bool repeats_at_once{false};
-        std::vector<OrderedValue> missed_at_siblings{};  // StoreGaps::missed; see is_reached()
-        MonoTime unheard_at_siblings{MonoTime::min()};   // their UnheardWriters::link_returned()
+        std::vector<OrderedValue> missed_at_siblings{};    // StoreGaps::missed; see is_reached()
+        MonoTime unheard_at_siblings{MonoTime::min()};     // their UnheardWriters::link_returned()
+        std::optional<MonoTime> unseen_end_at_siblings{};  // their latest WriterState::ended_unseen
         Arrival left_at{store::max_arrival};
         bool reaches_older_sibling{false};  // which may have newer values from their writers
         bool has_crossed{false};       // a live value has replaced a sample that may be on its way
@@ -62,9 +63,10 @@ struct LateReader {
     std::optional<RequestProgress> asked;     // the last request for the whole history
     Entry entry{Entry::late};
     MonoTime appeared{};
-    MonoTime created{};         // by the timestamp of its announcement
-    bool has_known_age{false};  // otherwise `created` is a guess
-    MonoTime present_since{};   // from when it may have received the samples of live writers
+    MonoTime created{};              // by the timestamp of its announcement
+    bool has_known_age{false};       // otherwise `created` is a guess
+    bool may_have_overheard{false};  // a sibling's values, before the daemon knew the reader
+    MonoTime present_since{};        // from when it may have received the samples of live writers
     Duration lease{infinite_duration};  // of its participant
     bool precedes_daemon{false};        // it may have been there before the daemon started
     // The daemon's start, if the reader was created earlier. Else min().

@@ -41,6 +41,8 @@ void ReaderProgress::restore(const store::Record& record, bool is_new_participan
         }
     } else if (auto stored = decode_covered(record.key, record.value)) {
         lost_.emplace(stored->process, now);
+        for (auto& [reader, covered] : stored->readers)
+            covered.has_left_in_earlier_run = !covered.is_there();
         processes_[{stored->replay_writer, stored->process}].readers = std::move(stored->readers);
     } else if (auto had = decode_acknowledged(record.key, record.value)) {
         // An older release has forgotten the process.

@@ -124,6 +124,7 @@ class Replay {
     void match(const discovery::EndpointData& reader, const ServedGroup* opened, Now now);
     void match_all(const std::string& topic, const ServedGroup* opened, Now now);
     void inherit_from_other_groups(LateReader& late, MonoTime now);
+    void note_overheard_values(const Guid& reader);
     void unmatch(const DeliveryTable::Match& match);
     void on_reader_lost(const discovery::ReaderLost& lost);
     void note_late_acknowledgement(const participant::HistoryDelivered& delivered, MonoTime now);

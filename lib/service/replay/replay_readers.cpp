@@ -107,6 +107,15 @@ void Replay::inherit_from_other_groups(LateReader& late, MonoTime now) {
     }
 }
 
+// The newest value may be in another group than the overheard one.
+void Replay::note_overheard_values(const Guid& reader) {
+    for (const DeliveryTable::Match& one : deliveries_.of_reader(reader)) {
+        Delivery& delivery = *deliveries_.find(one.key);
+        if (delivery.readers().at(reader).wants_history())
+            delivery.settling(reader).on_values_overheard();
+    }
+}
+
 void Replay::match(const discovery::EndpointData& reader, const ServedGroup* opened, Now now) {
     // The writers of a buffer channel now reach the subscriber that this reader belongs to.
     if (parent_topic(reader.topic) != reader.topic) {
@@ -128,6 +137,7 @@ void Replay::match(const discovery::EndpointData& reader, const ServedGroup* ope
     }
     if (!deliveries_.admits(reader, added.size(), now)) return;
     const bool is_just_found = deliveries_.of_reader(reader.guid).empty();
+    bool has_overheard = false;
     for (ServedGroup* group : added) {
         const DeliveryKey key{group->replay.guid.entity, process_of(reader.guid.prefix)};
         LateReader late = facts_.describe(*group, reader, now);
@@ -142,7 +152,10 @@ void Replay::match(const discovery::EndpointData& reader, const ServedGroup* ope
         participant_.match_reader(key.writer, reader, traits);
         deliveries_.add(key, *group, std::move(late), now);
         settle(*deliveries_.find(key), now);
+        has_overheard =
+            has_overheard || deliveries_.find(key)->readers().at(reader.guid).may_have_overheard;
     }
+    if (has_overheard) note_overheard_values(reader.guid);
 }
 
 void Replay::unmatch(const DeliveryTable::Match& match) {

@@ -36,6 +36,14 @@ bool has_written(const ReaderScope& scope, const Guid& writer) {
     });
 }
 
+bool has_miss_since(const ReaderScope& scope, MonoTime time) {
+    return std::ranges::any_of(scope.competing_groups(), [&](const ServedGroup* group) {
+        return std::ranges::any_of(group->missed.all(), [&](const MissedSamples::Entry& one) {
+            return one.noticed.mono > time;
+        });
+    });
+}
+
 // A writer that the daemon has not found again may still send a new reader its history. On
 // another host, it may not have discovered that reader either. `unsettled`: by the last run.
 void note_returning(const ReaderScope& scope,
@@ -124,8 +132,9 @@ void Settling::restore_unstored_groups(const ReaderScope& scope, const GuidPrefi
 }
 
 void Settling::restore_empty_writers(const ReaderScope& scope, const Covered& known) {
+    if (!known.is_there() && !known.has_left_in_earlier_run) return;
     for (const auto& [writer, after] : known.unconfirmed) {
-        if (known.is_there() && writer.entity.is_writer() && !has_written(scope, writer))
+        if (writer.entity.is_writer() && !has_written(scope, writer))
             unheard_.suspect_from_last_run(writer);
     }
 }
@@ -139,6 +148,7 @@ void Settling::restore_order(const ReaderScope& scope, const Covered& known) {
         order.unknown_after = std::min(order.unknown_after, *known.unordered_after);
         order.series.add(known.unordered_series);
     }
+    served_ = std::max(served_, known.served);
     was_served_earlier_ = was_served_earlier_ || (known.is_there() && !known.acknowledged.empty());
     restore_empty_writers(scope, known);
     for (const Guid& writer : known.cut_off_writers)
@@ -302,7 +312,9 @@ void Settling::on_matched(const ReaderScope& scope, const SourceWriter& writer) 
     if (is_back) served_ = scope.group.opened;
     release_kept_back();
     // The reader may have discovered the writer before the daemon did; see check_backlogs().
-    if (is_back || (served_ != MonoTime::min() && writer.samples == 0)) {
+    const bool is_found_in_absence = scope.reader.was_cut_off && served_ < writer.appeared &&
+                                     writer.appeared <= scope.reader.appeared;
+    if (is_back || (served_ != MonoTime::min() && (writer.samples == 0 || is_found_in_absence))) {
         unchecked_.insert(guid);
         ask(scope, writer);
     }
@@ -589,6 +601,9 @@ void Settling::begin_order_check(const ReaderScope& scope) {
         replayed_series_ = {};
         has_replayed_dispose_ = false;
     }
+    // A sample that was missed since may have followed the daemon's value. With a key, it is more
+    // likely of another instance.
+    if (!scope.group.meta.key.keyed && has_miss_since(scope, served_)) replayed_.clear();
     replayed_series_.add(order.series);
     if (order.follows_replay()) served_ = now;
     const auto is_being_stored = [&](const auto& one) {
@@ -728,6 +743,22 @@ void Settling::rely_on(const ReaderScope& scope, const Guid& source, Arrival fir
     }
 }
 
+void Settling::step_pair(const ReaderScope& scope, const Guid& writer, Pair& pair) {
+    const WriterEvidence known = scope.evidence(writer, pair);
+    const bool probes = pair.step(known, scope.timing, scope.now, doubts_);
+    if (known.has_backlog && doubts_.order.competing.contains(pair.traits.source))
+        add_histories_since(scope, known.first_written);
+    // A silent writer with a persistence GUID is back as another endpoint.
+    if (pair.answer() == Pair::Answer::none && sender_of(pair.traits.source) != nullptr)
+        pair.on_end({}, doubts_);
+    if (!probes) return;
+    probes_.emplace_back(action::ProbeWriter{writer});
+    // A writer that does not answer may be behind a failed link, together with the reader.
+    if (is_beside_remote_reader(scope, pair))
+        probes_.emplace_back(action::Monitor{scope.reader.data.guid.prefix, scope.now});
+    gather_evidence(scope, writer, end_of(pair.window(), known));
+}
+
 void Settling::step(const ReaderScope& scope) {
     bool has_new_silence = false;
     for (auto& [writer, pair] : pairs_) {
@@ -739,21 +770,9 @@ void Settling::step(const ReaderScope& scope) {
         if (pair.traits.autodisposes && !pair.has_ended() && !autodisposing_.contains(writer))
             note_autodispose(scope, pair, scope.evidence(writer, pair).heard);
         if (!pair.is_active() && pair.answer() != Pair::Answer::pending) continue;
-        const WriterEvidence known = scope.evidence(writer, pair);
         const bool was_pending = pair.answer() == Pair::Answer::pending;
-        const bool probes = pair.step(known, scope.timing, scope.now, doubts_);
+        step_pair(scope, writer, pair);
         has_new_silence = has_new_silence || (was_pending && pair.answer() == Pair::Answer::none);
-        if (known.has_backlog && doubts_.order.competing.contains(pair.traits.source))
-            add_histories_since(scope, known.first_written);
-        // A silent writer with a persistence GUID is back as another endpoint.
-        if (pair.answer() == Pair::Answer::none && sender_of(pair.traits.source) != nullptr)
-            pair.on_end({}, doubts_);
-        if (!probes) continue;
-        probes_.emplace_back(action::ProbeWriter{writer});
-        // A writer that does not answer may be behind a failed link, together with the reader.
-        if (is_beside_remote_reader(scope, pair))
-            probes_.emplace_back(action::Monitor{scope.reader.data.guid.prefix, scope.now});
-        gather_evidence(scope, writer, end_of(pair.window(), known));
     }
     if (has_new_silence) ask_survivors(scope);
     monitor_link(scope);

@@ -131,6 +131,7 @@ class Settling {
     [[nodiscard]] const std::map<Guid, Pair>& pairs() const { return pairs_; }
     [[nodiscard]] const std::map<Guid, Receipt>& receipts() const { return receipts_; }
     [[nodiscard]] const UnheardWriters& unheard() const { return unheard_; }
+    [[nodiscard]] MonoTime served() const { return served_; }
     // Whether the writer appeared after the daemon's last values, and has shown no earlier sample.
     [[nodiscard]] bool is_after_replay(const SourceWriter& writer) const {
         return writer.appeared > served_ && !round_doubts_.order.overtaken.contains(writer.source);
@@ -184,6 +185,7 @@ class Settling {
     void ask_survivors(const ReaderScope& scope);
     void release_kept_back();
     void add_histories_since(const ReaderScope& scope, MonoTime written);
+    void step_pair(const ReaderScope& scope, const Guid& writer, Pair& pair);
     void monitor_link(const ReaderScope& scope);
     void check_backlogs(const ReaderScope& scope);
     void note_short_outage(const ReaderScope& scope, const Outage& outage);

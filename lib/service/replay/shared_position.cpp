@@ -63,6 +63,13 @@ bool was_undiscovered_in_round(const LateReader& reader, const Siblings& readers
            });
 }
 
+bool was_created_in_round(const LateReader& reader, const Siblings& readers) {
+    // A repair can still be in flight when the sibling has acknowledged its samples.
+    return reader.shares_position() && std::ranges::any_of(readers, [&](const auto& entry) {
+               return was_served_since(entry.second, reader.created - Timing::round_trip);
+           });
+}
+
 // A first history reaches other readers only in a process that has lost the daemon's lease.
 bool may_have_overheard_replay(const LateReader& reader, const Siblings& readers) {
     const bool has_returned =
@@ -111,6 +118,14 @@ bool may_overhear(const LateReader& sibling,
         sibling.rule.drops_older() || sibling.state == LateReader::State::done;
     return sibling.state == LateReader::State::monitoring ||
            (wants_other_samples && is_catching_up);
+}
+
+bool may_hold_overheard(const LateReader& reader, const rtps::ReplayWriter& writer) {
+    if (!reader.shares_position() || reader.data.qos.reliability != ReliabilityKind::reliable ||
+        reader.types_may_differ)
+        return false;
+    const auto status = writer.status(reader.data.guid);
+    return status && status->begun && !status->complete && status->is_catching_up;
 }
 
 bool must_join(const LateReader& sibling, const LateReader& reader, const Siblings& readers) {

@@ -46,6 +46,10 @@ using Siblings = std::map<Guid, LateReader>;  // the readers of one delivery
 [[nodiscard]] bool may_overhear(const LateReader& sibling,
                                 const LateReader& reader,
                                 const rtps::ReplayWriter& writer);
+// Whether the reader may have buffered a sibling's samples, which it delivers with its own GAP.
+[[nodiscard]] bool may_hold_overheard(const LateReader& reader, const rtps::ReplayWriter& writer);
+// Whether a sibling's samples may have reached the new reader before the daemon knew it.
+[[nodiscard]] bool was_created_in_round(const LateReader& reader, const Siblings& readers);
 // Whether `sibling` must also take the samples that are decided for `reader`, because a GAP would
 // skip them for both.
 [[nodiscard]] bool must_join(const LateReader& sibling,

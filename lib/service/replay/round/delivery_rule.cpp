@@ -18,20 +18,19 @@ bool may_overwrite_unstored(const store::ListedSample& sample, const Round& roun
     // A stored value of a writer beside the reader is such a proof, and a known match comes close.
     const bool is_new =
         round.is_doubted(sample) ? reader.has_only_first_history : reader.misses(sample);
-    // The last run has left the sample to a writer that has ended unseen since, or has delivered
-    // the history up to this deferred dispose.
+    // The sample was left to its writer before the reader's outage or that writer's unseen end. Or
+    // the last run has delivered the history up to this deferred dispose.
     const bool is_lone_dispose =
         sample.lifecycle != Lifecycle::data && round.is_value(sample) && !round.has_chosen(sample);
+    const WriterState& writer = round.writer(sample.id.writer);
     const bool was_left =
-        reader.has_had_round && (round.writer(sample.id.writer).ended_unseen || is_lone_dispose);
+        writer.had_window || (reader.has_had_round && (writer.ended_unseen || is_lone_dispose));
     const bool is_first_history = is_new && !was_left && sample.arrival <= reader.left_at &&
-                                  !round.input().gaps.was_matched &&
-                                  !round.writer(sample.id.writer).was_beside_reader &&
+                                  !round.input().gaps.was_matched && !writer.was_beside_reader &&
                                   (round.input().gaps.unheard_after == 0 ||
                                    !round.newest().has(sample.instance, was_beside_reader));
     const bool is_older_copy =
-        round.writer(sample.id.writer).is_copy && !reader.misses(sample) &&
-        sample.source_timestamp.valid() &&
+        writer.is_copy && !reader.misses(sample) && sample.source_timestamp.valid() &&
         to_wall_time(sample.source_timestamp) + clock_tolerance < round.input().gaps.last_map;
     return is_older_copy || may_overwrite_missed(sample, round) ||
            (!is_first_history && may_overwrite_unheard(sample, round));

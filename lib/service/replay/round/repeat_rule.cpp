@@ -50,7 +50,8 @@ class RepeatCheck {
     [[nodiscard]] bool is_withheld() const {
         if (!is_exposed()) return false;
         return (was_replaced_in_outage() && daemon_sent_older()) ||
-               (is_in_interrupted_check() && daemon_may_have_sent_older()) ||
+               ((is_in_interrupted_check() || order_.is_overtaken(sample_)) &&
+                daemon_may_have_sent_older()) ||
                (may_overwrite_unheard(sample_, round_) && writers_may_have_sent_older());
     }
 

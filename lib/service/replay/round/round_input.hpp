@@ -63,6 +63,7 @@ struct WriterState {
     bool is_end_noticed_late{false};
     // Set: the writer ended during an outage, and may have written unrecorded until this time.
     std::optional<MonoTime> ended_unseen{};
+    bool had_window{false};         // with the reader, when that one was cut off
     bool was_beside_reader{false};  // in that outage or downtime, the writer could reach the reader
     // The reader may have the samples that arrived after this one from the writer itself.
     Arrival heard_after{store::max_arrival};
@@ -122,7 +123,7 @@ struct StoreGaps {
     Arrival unheard_after{0};
     WallTime unheard_until{};           // the same as a time, for the samples that have moved
     bool is_behind_link{false};         // that writer was cut off together with the reader
-    bool was_matched{false};            // the daemon's last run saw that writer match the reader
+    bool was_matched{false};            // with the reader in the last run, or with an older sibling
     bool has_unrecorded_writer{false};  // which matches the reader
     bool evicts{false};                 // a contract of the topic is KEEP_LAST
     // The writers of other groups that may have sent the reader values which the store has evicted.
