@@ -42,7 +42,7 @@ struct Bench : test::ServiceContext {
     // The writer answers each probe.
     void run(Duration time) {
         for (const MonoTime end = now.mono + time; now.mono < end; now.mono += 10ms) {
-            settling.on_answer(source_id, held, now.mono);
+            settling.on_answer(scope(), source_id, held);
             settling.step(scope());
         }
     }
