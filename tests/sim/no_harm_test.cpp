@@ -90,10 +90,11 @@ TEST_CASE("a new node's delayed announcement keeps the old value back, or is rep
     guard.publish(writer, {2});
     const AppReader& reader = motor.subscribe("/estop", {.depth = 10});
     robot.world.run(10s);
-    const bool has_timed_out = delay > 800ms;
+    // After the timeout only a kept topic is served. Crash cover does not risk a stale command.
+    const bool is_served = delay > 800ms && serve_after == ServeAfter::any_end;
     // The newest value is repeated if the old one may have followed it.
-    CHECK(heard_by(reader) == (has_timed_out ? "1 2 2" : "2"));
-    CHECK(robot.world.daemon().events_of(EventKind::OrderUnverified) == (has_timed_out ? 1 : 0));
+    CHECK(heard_by(reader) == (is_served ? "1 2 2" : "2"));
+    CHECK(robot.world.daemon().events_of(EventKind::OrderUnverified) == (is_served ? 1 : 0));
 }
 
 TEST_CASE("a subscriber that was unreachable gets what an ended publisher wrote meanwhile") {
