@@ -112,4 +112,12 @@ void enter_private_network() {
     check_isolation(socket.get());
 }
 
+void reserve_ports_through_domain(unsigned last_domain) {
+    // RTPS 2.5, 9.6.2.3
+    constexpr unsigned port_base = 7'400;
+    constexpr unsigned domain_gain = 250;
+    write_file("/proc/sys/net/ipv4/ip_local_reserved_ports",
+               fmt::format("{}-{}", port_base, port_base + domain_gain * (last_domain + 1) - 1));
+}
+
 }  // namespace durability::test

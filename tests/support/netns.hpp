@@ -9,4 +9,8 @@ namespace durability::test {
 // message when it cannot: a DDS test must never run on a network somebody else uses.
 void enter_private_network();
 
+// Keeps the kernel from handing out the ports of the DDS domains up to `last_domain` as ephemeral
+// ports in the private network. Domains from 101 on reach into the default range.
+void reserve_ports_through_domain(unsigned last_domain);
+
 }  // namespace durability::test

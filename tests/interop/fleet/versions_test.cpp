@@ -2,6 +2,7 @@
 #include "computer.hpp"
 
 #include "exchange/foreign_mcap.hpp"
+#include "support/netns.hpp"
 #include "support/pseudo_terminal.hpp"
 
 #include <catch2/catch.hpp>
@@ -190,6 +191,7 @@ TEST_CASE("a node whose name follows its first sample makes one new state") {
 TEST_CASE("the stream and the ledgers of each format open whole", "[servers]") {
     const bool is_first = GENERATE(true, false);
     const Map site_map{is_first ? 3U : 5U, 2'000};
+    test::reserve_ports_through_domain(102);  // the stores are those of domains 101 and 102
     NatsServers servers;
     servers.kill(0);
     servers.erase_storage(0);
