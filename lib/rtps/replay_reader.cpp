@@ -106,6 +106,14 @@ void ReplayReader::extend(SequenceNumber high, MonoTime now) {
     if (traits_.reliable) heartbeat_due_ = now;
 }
 
+void ReplayReader::confirm_position(SequenceNumber high, MonoTime now) {
+    extend(high, now);
+    if (!complete() || share_.samples() > 0) return;
+    acked_ = next_send_ = next_load_ = SequenceNumber{1};
+    heartbeat_delay_ = {};
+    heartbeat_due_ = now;
+}
+
 void ReplayReader::bypass(const ReplayReader* sibling) {
     bypassed_ = sibling == nullptr ? std::nullopt : std::optional(sibling->channel_);
 }

@@ -125,6 +125,8 @@ class ReplayReader {
                           MonoTime now);
     // Numbers up to `high` now exist for others of its process; they are irrelevant to this reader.
     void extend(SequenceNumber high, MonoTime now);
+    // The same, and a reader without samples of its own must acknowledge its GAP once more.
+    void confirm_position(SequenceNumber high, MonoTime now);
     // Keeps this reader's samples from a volatile reader of its process; null if there is none.
     void bypass(const ReplayReader* sibling);
     [[nodiscard]] bool may_take_large_fragments() const {

@@ -8,6 +8,8 @@ namespace {
 // A reader of a live process answers a HEARTBEAT within milliseconds; one that does not for this
 // long is broken, and the reader that waits for it is served all the same.
 constexpr Duration barrier_patience = std::chrono::seconds{10};
+// A sibling's own round may also wait for a settling window, which takes up to 15 s.
+constexpr Duration turn_patience = barrier_patience + std::chrono::seconds{15};
 
 }  // namespace
 
@@ -39,6 +41,7 @@ void ReplayWriter::unmatch(const Guid& reader) {
     if (!known) return;
     const auto [process, gone] = known.mapped();
     process->prepared.erase(reader);
+    process->follows.erase(reader);
     std::erase_if(process->readers,
                   [&, gone = gone](const auto& one) { return one.get() == gone; });
 }
@@ -169,6 +172,7 @@ void ReplayWriter::prepare(const Place& place,
     if (!prepared.owned.empty()) above = prepared.owned.back().last;
     prepared.open = process->numbers.assign(order.sorted(share.open), above).owned;
     prepared.end.reset();
+    prepared.follows = share.follows;
     if (share.ends_sets && !(prepared.owned.empty() && prepared.open.empty()))
         prepared.end = process->numbers.skip();
     if (!is_single_use) return;
@@ -185,6 +189,23 @@ void ReplayWriter::begin(const Guid& reader, MonoTime now, bool singly) {
     const Process::Prepared& share = prepared ? prepared.mapped() : nothing;
     target->begin(share.owned, share.open, process->numbers.last(), now, share.end);
     guard(*process, *target, now);
+    if (!share.follows.empty() && !(share.owned.empty() && share.open.empty()))
+        follow(*process, reader, share.follows, now);
+}
+
+// A sibling may have matched the writer anew without the daemon's knowledge, so it is asked again.
+void ReplayWriter::follow(Process& process, const Guid& reader, std::vector<Guid> siblings, MonoTime now) {
+    for (const Guid& guid : siblings) {
+        if (ReplayReader* const sibling = find(guid).reader) sibling->confirm_position(process.numbers.last(), now);
+    }
+    process.follows[reader] = {std::move(siblings), after(now, turn_patience)};
+}
+
+bool ReplayWriter::have_caught_up(const std::vector<Guid>& readers) const {
+    return std::ranges::none_of(readers, [this](const Guid& guid) {
+        const ReplayReader* const reader = find(guid).reader;
+        return reader != nullptr && reader->is_catching_up();
+    });
 }
 
 void ReplayWriter::go_on(const Guid& reader) {
@@ -272,7 +293,7 @@ void ReplayWriter::guard(Process& process, ReplayReader& target, MonoTime now) {
 
 bool ReplayWriter::others_confirmed(const Process& process, const Process::Barrier& barrier) const {
     return std::ranges::all_of(process.readers, [&](const auto& other) {
-        if (!other->begun() || !other->traits().reliable) return true;
+        if (!other->begun() || !other->traits().reliable || process.follows.contains(other->guid())) return true;
         // Those that own numbers of the range wait with the first of them.
         // So do those to which they may still come.
         return other->share().high() < barrier.from || other->acked() > barrier.to ||
@@ -281,13 +302,16 @@ bool ReplayWriter::others_confirmed(const Process& process, const Process::Barri
     });
 }
 
-void ReplayWriter::lift_barriers(Process& process, MonoTime now) {
-    std::erase_if(process.barriers, [&](const Process::Barrier& barrier) {
+bool ReplayWriter::lift_barriers(Process& process, MonoTime now) {
+    std::size_t lifted = std::erase_if(process.barriers, [&](const Process::Barrier& barrier) {
         return now >= barrier.give_up || others_confirmed(process, barrier);
     });
+    lifted += std::erase_if(process.follows, [&](const auto& one) { return now >= one.second.give_up || have_caught_up(one.second.after); });
+    return lifted > 0;
 }
 
 SequenceNumber ReplayWriter::barrier_of(const Process& process, const ReplayReader& reader) {
+    if (process.follows.contains(reader.guid())) return SequenceNumber{1};
     SequenceNumber barrier = max_sequence_number;
     for (const auto& entry : process.barriers) {
         if (reader.share().owns_any({entry.from, entry.to}))
@@ -312,7 +336,7 @@ bool ReplayWriter::held(const Process& process, const ReplayReader& reader, Mono
     if (!reader.traits().shares_position || reader.share().samples() > 0) return false;
     if (now < reader.quiet_until()) return true;
     // A barrier waits for this reader's answer.
-    if (!process.barriers.empty()) return false;
+    if (process.has_barrier()) return false;
     return std::ranges::any_of(process.readers, [](const auto& other) { return !other->begun(); });
 }
 
@@ -338,7 +362,7 @@ void ReplayWriter::on_acknack(const Guid& reader,
     process->contacted = true;
     target->on_acknack(acknack, context(*process, *target), now, out);
     note_completion(*target, was_settled);
-    if (!process->barriers.empty()) {
+    if (process->has_barrier()) {
         lift_barriers(*process, now);
         for (const auto& other : process->readers)
             pump(*process, *other, now, out);
@@ -359,9 +383,7 @@ void ReplayWriter::on_nack_frag(const Guid& reader,
 
 void ReplayWriter::tick(MonoTime now, Outbox& out) {
     for (auto& [prefix, process] : processes_) {
-        const std::size_t barriers = process.barriers.size();
-        lift_barriers(process, now);
-        const bool lifted = process.barriers.size() < barriers;
+        const bool lifted = lift_barriers(process, now);
         for (const auto& reader : process.readers) {
             if (lifted || reader->next_deadline() <= now) pump(process, *reader, now, out);
         }
@@ -374,6 +396,9 @@ MonoTime ReplayWriter::next_deadline() const {
     for (const auto& [prefix, process] : processes_) {
         for (const auto& barrier : process.barriers)
             due = std::min(due, barrier.give_up);
+        // The awaited sibling may have left.
+        for (const auto& [reader, turn] : process.follows)
+            due = std::min(due, have_caught_up(turn.after) ? MonoTime::min() : turn.give_up);
         for (const auto& reader : process.readers) {
             if (!held(process, *reader, MonoTime::max()))
                 due = std::min(due, std::max(reader->next_deadline(), reader->quiet_until()));

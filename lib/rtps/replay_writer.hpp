@@ -18,6 +18,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -52,6 +53,8 @@ struct ReplayShare {
     std::vector<ArrivalRange> reserved{};
     // The reader may have had a sample of `owed` under its old number, and must take it again.
     bool needs_new_numbers{false};
+    // Readers of the process that must not overhear this share. It is sent once they have caught up.
+    std::vector<Guid> follows{};
 };
 
 // Stands for all processes that were forgotten and may return; no process has this name.
@@ -167,12 +170,21 @@ class ReplayWriter {
             MonoTime give_up;
         };
         std::vector<Barrier> barriers;
+        // See ReplayShare::follows.
+        struct Turn {
+            std::vector<Guid> after;
+            MonoTime give_up;
+        };
+        std::map<Guid, Turn> follows;  // by reader
         struct Prepared {
             std::vector<SequenceRange> owned;
             std::vector<SequenceRange> open;
             std::optional<SequenceNumber> end;  // see ReplayReader::begin
+            std::vector<Guid> follows;
         };
         std::unordered_map<Guid, Prepared> prepared;
+
+        [[nodiscard]] bool has_barrier() const { return !barriers.empty() || !follows.empty(); }
     };
     // Both null when the reader is not matched.
     struct Place {
@@ -195,7 +207,10 @@ class ReplayWriter {
     // Others of the process must know that numbers are not theirs before these are used.
     static void guard(Process& process, ReplayReader& target, MonoTime now);
     static void bypass_volatile(Process& process, ReplayReader& target);
-    void lift_barriers(Process& process, MonoTime now);
+    void follow(Process& process, const Guid& reader, std::vector<Guid> siblings, MonoTime now);
+    [[nodiscard]] bool have_caught_up(const std::vector<Guid>& readers) const;
+    // False: all barriers still hold.
+    bool lift_barriers(Process& process, MonoTime now);
     // Not to be spoken to now: it is owed nothing, and a HEARTBEAT for it would tell another reader
     // of the process, whose share is still being worked out, that its history ends there (fact
     // sheet 12.1).

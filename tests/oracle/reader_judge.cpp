@@ -241,7 +241,12 @@ class ReaderJudge {
     [[nodiscard]] bool is_new_to_daemon(std::size_t operation) const {
         const Time met = std::max(
             {record_.started, model_.record_of_writer(operation).life.from, served_from()});
-        const Time first_round = record_.started + wait_for_crashed(record_.started);
+        // The readers of one Cyclone DDS process wait for each other.
+        Time last_started = record_.started;
+        for (const std::size_t sibling : model_.siblings_of(
+                 index_, operation, record_.started + wait_for_crashed(record_.started)))
+            last_started = std::max(last_started, model_.outcome.readers[sibling].started);
+        const Time first_round = last_started + wait_for_crashed(record_.started);
         return !model_.is_in_view(reader_, {met, std::max(met + 1s, first_round)}) ||
                !model_.is_in_view(model_.writer_of(operation), {met, met + 1s}) ||
                model_.record_of_writer(operation).life.to < met + 1s;
@@ -507,8 +512,12 @@ class ReaderJudge {
     // With a key, the daemon then repeats the backlog.
     [[nodiscard]] bool is_missed_before_late_repeat(const Sample& repeat,
                                                     std::size_t missed) const {
+        bool had_value = false;
         return topic_.keys != 0 && std::ranges::any_of(record_.samples, [&](const Sample& one) {
-                   return model_.instance_of(one.operation) == model_.instance_of(missed) &&
+                   had_value =
+                       had_value || (one.sender == Sender::writer && rank(one) == rank(repeat));
+                   return had_value &&
+                          model_.instance_of(one.operation) == model_.instance_of(missed) &&
                           precedes_news(one, repeat.operation, missed) && repeat.at < one.at + 15s;
                });
     }
@@ -722,8 +731,10 @@ class ReaderJudge {
         const bool is_live = last && last->sender == Sender::writer && is_sent_directly(newer) &&
                              record_.started < model_.written(last->operation);
         if (is_live || (last && follows_unseen_outage(*last))) return Cause::writers_crossed;
-        return may_have_missed_newer(newer) || spares_cut_off_sibling(newer) ? Cause::missed_newer
-                                                                             : Cause::none;
+        return may_have_missed_newer(newer) || spares_cut_off_sibling(newer) ||
+                       spares_sibling_of_downtime(newer)
+                   ? Cause::missed_newer
+                   : Cause::none;
     }
 
     // Whether the instance's state at the reader can be from a writer itself, which then outranks
@@ -831,6 +842,14 @@ class ReaderJudge {
         return due;
     }
 
+    // Only for questions about the other reader: it adds no finding.
+    [[nodiscard]] ReaderJudge judge_of(std::size_t reader) const {
+        ReaderJudge other(model_, reader, findings_);
+        for (const Sample& sample : other.record_.samples)
+            other.had_.insert(rank(sample));
+        return other;
+    }
+
     // The reader's history would overwrite a newer value at a KEEP_LAST sibling, or the reader was
     // created while the history of a sibling of depth 1 was in flight.
     [[nodiscard]] bool is_hindered_by_sibling(std::size_t operation) const {
@@ -857,10 +876,7 @@ class ReaderJudge {
     // Whatever is sent again, or sent when the link returns, would reach that sibling too.
     [[nodiscard]] bool spares_cut_off_sibling(std::size_t operation) const {
         const auto is_spared = [&](std::size_t index) {
-            Findings unused;
-            ReaderJudge sibling(model_, index, unused);
-            for (const Sample& sample : sibling.record_.samples)
-                sibling.had_.insert(rank(sample));
+            const ReaderJudge sibling = judge_of(index);
             const auto is_back_with_it = [&](const Period& down) {
                 return sibling.record_.started < down.from && down.from < record_.started &&
                        (has(operation) || record_.started < down.to + time_to_rediscover);
@@ -873,6 +889,40 @@ class ReaderJudge {
         return reader_.is_remote &&
                std::ranges::any_of(model_.siblings_of(index_, operation, record_.started),
                                    is_spared);
+    }
+
+    // A KEEP_LAST sibling was there when one of its writers ended in a downtime, and so may have a
+    // newer value than the operation. A repeat would reach that sibling, and so would the first
+    // history of a reader that the daemon finds together with it.
+    [[nodiscard]] bool spares_sibling_of_downtime(std::size_t operation) const {
+        const auto is_spared = [&](std::size_t index) {
+            const Reader& sibling = model_.scenario.readers[index];
+            const Time started = model_.outcome.readers[index].started;
+            const auto hides_end = [&](const Period& down) {
+                return started < down.to &&
+                       model_.written(operation) < down.to + time_to_rediscover &&
+                       hides_end_from(sibling, down);
+            };
+            return sibling.durability != Durability::volatile_kind &&
+                   (sibling.depth != keep_all || topic_.depth != keep_all) &&
+                   started < record_.started &&
+                   std::ranges::any_of(model_.outcome.daemon_down, hides_end);
+        };
+        return has(operation) &&
+               std::ranges::any_of(model_.siblings_of(index_, operation, record_.started),
+                                   is_spared);
+    }
+
+    // Whether a writer of the reader seemed live when the daemon went down, and is gone afterwards.
+    [[nodiscard]] bool hides_end_from(const Reader& reader, const Period& down) const {
+        for (std::size_t index = 0; index < model_.scenario.writers.size(); ++index) {
+            const WriterRecord& writer = model_.outcome.writers[index];
+            const Time noticed = writer.has_crashed ? owner_lease : delivery_time;
+            if (matches(model_.scenario.writers[index], reader) && writer.life.from < down.from &&
+                writer.life.to < down.to + delivery_time && down.from < writer.life.to + noticed)
+                return true;
+        }
+        return false;
     }
 
     // The writer has dropped the sample beside the reader, and a resend would overwrite the newer

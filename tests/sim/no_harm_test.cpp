@@ -94,7 +94,7 @@ TEST_CASE("a new node's delayed announcement keeps the old value back, or is rep
     const bool is_served = delay > 800ms && serve_after == ServeAfter::any_end;
     // The newest value is repeated if the old one may have followed it.
     CHECK(heard_by(reader) == (is_served ? "1 2 2" : "2"));
-    CHECK(robot.world.daemon().events_of(EventKind::OrderUnverified) == (is_served ? 1 : 0));
+    CHECK(robot.world.daemon().events_of(EventKind::OrderUnverified) == (delay > 800ms ? 1 : 0));
 }
 
 TEST_CASE("a subscriber that was unreachable gets what an ended publisher wrote meanwhile") {

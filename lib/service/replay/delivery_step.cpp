@@ -37,6 +37,17 @@ bool repeats_before_outage(const LateReader& reader) {
            });
 }
 
+// In its first rounds, a reader may also get them from another group of the topic.
+bool may_get_older_values(const ReaderScope& scope) {
+    const LateReader& reader = scope.reader;
+    const auto sends_older = [&](const ServedGroup* group) {
+        return !decider_for(*group, reader).ordering(*group, reader).drops_older();
+    };
+    return !reader.rule.drops_older() ||
+           (!reader.request.is_resend_only &&
+            std::ranges::any_of(scope.competing_groups(), sends_older));
+}
+
 // The next round need not wait for a window, unless only the tail can make up for a writer's end:
 // beside other readers of the process, or for a router's samples. A value that may have been
 // overwritten is more urgent than the siblings' duplicates.
@@ -62,12 +73,20 @@ void add_unheard_of(const ReaderScope& around, LateReader::Request& request) {
     for (const ServedGroup* group : around.competing_groups()) {
         for (const Guid& source : group->authors) {
             const WriterState state = around.facts.writer_state(*group, source, sibling);
-            request.unseen_end_at_siblings =
-                std::max(request.unseen_end_at_siblings, state.ended_unseen);
+            if (state.ended_unseen) request.unseen_ends_at_siblings[source] = *state.ended_unseen;
             if (state.was_beside_reader && sibling.was_cut_off)
                 link_returned = std::max(link_returned, sibling.appeared);
         }
     }
+}
+
+// Whether the reader may have a value that the store lacks.
+bool may_have_unstored(const ReaderScope& around) {
+    if (around.reader.rule.kind == OrderingRule::Kind::log) return false;
+    LateReader::Request gaps;
+    add_unheard_of(around, gaps);
+    return gaps.unheard_at_siblings != MonoTime::min() || !gaps.unseen_ends_at_siblings.empty() ||
+           !missed_values(around).empty();
 }
 
 // The later arrivals may be newer than what the reader is sent, although no verdict has shown that.
@@ -324,16 +343,29 @@ MonoTime Delivery::start_ready(Now now) {
     return search_ ? due : now.mono;
 }
 
-// The round must not overwrite what the siblings that it reaches may have, and the store lacks.
+// The round must not overwrite what a sibling may have, and the store lacks. A first round waits
+// until that sibling is out of its reach. Any other round is judged with the sibling's gaps.
 void Delivery::note_sibling_gaps(LateReader& reader, MonoTime now) const {
     LateReader::Request& request = reader.request;
     request.missed_at_siblings.clear();
+    request.follows.clear();
+    const rtps::ReplayWriter& writer = facts_.replay_writer(group_);
     for (const auto& [guid, sibling] : readers_) {
-        if (!is_reached(sibling, reader) || sibling.rule.kind == OrderingRule::Kind::log) continue;
-        // After an outage or a restart, an old and a new reader appear together.
-        if (after(sibling.appeared, Timing::endpoint_discovery) < reader.appeared ||
-            (sibling.was_served_before() && !reader.was_served_before()))
-            request.reaches_older_sibling = true;
+        const bool is_older = is_older_sibling(sibling, reader);
+        // A sibling in its own first round may take seconds, so it is awaited only if it is at
+        // risk.
+        const auto is_at_risk = [&, &other = sibling] {
+            return may_have_unstored(scope(other, now)) &&
+                   (is_older || !may_have_unstored(scope(reader, now)));
+        };
+        if (can_follow(reader, sibling, readers_, writer) &&
+            (has_had_history(sibling, writer) || is_at_risk())) {
+            request.follows.push_back(guid);
+            continue;
+        }
+        if (!is_reached(sibling, reader, writer) || sibling.rule.kind == OrderingRule::Kind::log)
+            continue;
+        request.reaches_older_sibling = request.reaches_older_sibling || is_older;
         std::ranges::copy(missed_values(scope(sibling, now)),
                           std::back_inserter(request.missed_at_siblings));
         add_unheard_of(scope(sibling, now), request);
@@ -356,7 +388,7 @@ void Delivery::start_deciding(LateReader& reader, Now now) {
     reader.request.repeats_at_once =
         (reader.request.is_resend_only || repeats_before_outage(reader) ||
          (reader.shares_position() && readers_.size() > 1)) &&
-        reader.needs_repeats() && !reader.rule.drops_older();
+        reader.needs_repeats() && may_get_older_values(scope(reader, now.mono));
     note_sibling_gaps(reader, now.mono);
     const std::uint64_t samples_taken = context_.groups.samples_taken(group_.meta.key.topic);
     const ReaderScope around = scope(reader, now.mono);
@@ -409,12 +441,15 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
     const bool is_large = decision.promised_octets > small_history;
     for (const auto& [source, arrivals] : decision.promised)
         reader.settling.rely_on(scope(reader, now.mono), source, arrivals.first(), is_large);
+    // Crash cover withholds a possible command for the same doubt.
+    const bool is_exposed = decision.has_history ||
+                            (group_.policy.is_cover() && decision.count(Verdict::unrecorded) > 0);
     if (decision.unverified && reader.rule.kind != OrderingRule::Kind::log) {
         report_unverified(reader,
                           decision.unverified,
                           "a reader may have had a newer value that the daemon has missed",
                           now);
-    } else if (decision.has_history && wants_newest(group_, reader) &&
+    } else if (is_exposed && wants_newest(group_, reader) &&
                facts_.expects_writers(reader, reader.waiting_since - Timing::unreachable)) {
         report_unverified(reader,
                           {},
@@ -484,6 +519,7 @@ void Delivery::give_numbers() {
         share.reader = reader->data.guid;
         ArrivalSet missing = reader->unsent();
         share.owed = reader->decision.owed.ranges();
+        share.follows = reader->request.follows;
         prepare.last.add(reader->decision.last);
         share.reserved = reserved_for_siblings(*reader).ranges();
         const ArrivalSet tail = reader->tail();

@@ -57,8 +57,10 @@ void add_unheard(const ReaderScope& scope, WallTime now, RoundInput& input) {
     if (has_frames(scope.group) || discovery::ignores_older_values(reader.data) ||
         !(is_keep_last || reader.rule.drops_older() || only_repeats) || supplements_log(scope))
         return;
-    const std::map<Guid, MonoTime> ends = unheard_ends(scope);
-    std::optional<MonoTime> until = reader.request.unseen_end_at_siblings;
+    std::map<Guid, MonoTime> ends = unheard_ends(scope);
+    ends.insert(reader.request.unseen_ends_at_siblings.begin(),
+                reader.request.unseen_ends_at_siblings.end());
+    std::optional<MonoTime> until;
     for (const auto& [writer, end] : ends)
         until = std::max(until, std::optional(end));
     MonoTime link_returned =
@@ -84,10 +86,11 @@ void add_unheard(const ReaderScope& scope, WallTime now, RoundInput& input) {
     input.reader.left_at = reader.request.left_at;
     input.reader.has_had_round =
         reader.entry == LateReader::Entry::stayed && !reader.request.was_never_served;
+    input.gaps.concerns_sibling = reader.request.unheard_at_siblings != MonoTime::min() ||
+                                  !reader.request.unseen_ends_at_siblings.empty();
     // A first history would also reach the older sibling.
     input.gaps.was_matched = reader.settling.unheard().has_writer_of_last_run() ||
-                             (reader.request.reaches_older_sibling &&
-                              reader.request.unheard_at_siblings != MonoTime::min());
+                             (reader.request.reaches_older_sibling && input.gaps.concerns_sibling);
     input.gaps.unheard_after = std::max(scope.progress.arrival_at(*until), input.backlog.last);
     input.gaps.unheard_until = now - (scope.now - std::max(*until, scope.group.opened));
     const auto& unanswered = reader.settling.unheard().unanswered();

@@ -46,9 +46,10 @@ struct LateReader {
         bool is_resend_only{false};
         bool spares_sibling{false};  // so only the newest values are resent
         bool repeats_at_once{false};
-        std::vector<OrderedValue> missed_at_siblings{};    // StoreGaps::missed; see is_reached()
-        MonoTime unheard_at_siblings{MonoTime::min()};     // their UnheardWriters::link_returned()
-        std::optional<MonoTime> unseen_end_at_siblings{};  // their latest WriterState::ended_unseen
+        std::vector<OrderedValue> missed_at_siblings{};  // StoreGaps::missed; see is_reached()
+        MonoTime unheard_at_siblings{MonoTime::min()};   // their UnheardWriters::link_returned()
+        std::map<Guid, MonoTime> unseen_ends_at_siblings{};  // their WriterState::ended_unseen
+        std::vector<Guid> follows{};  // the siblings that are not reached, see can_follow()
         Arrival left_at{store::max_arrival};
         bool reaches_older_sibling{false};  // which may have newer values from their writers
         bool has_crossed{false};       // a live value has replaced a sample that may be on its way
@@ -123,6 +124,10 @@ struct LateReader {
     }
     [[nodiscard]] bool was_served_before() const {
         return entry == Entry::stayed || entry == Entry::returned;
+    }
+    // Before this match.
+    [[nodiscard]] bool has_had_round() const {
+        return was_served_before() && !request.was_never_served;
     }
     // Whether a link has hidden the reader since its creation, or its host's clock is behind.
     [[nodiscard]] bool is_found_late() const {

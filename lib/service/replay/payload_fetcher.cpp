@@ -245,9 +245,9 @@ void PayloadFetcher::cancel(EntityId writer, const Guid& reader) {
     std::erase_if(parked_, is_cancelled);
 }
 
-std::vector<Settling*> PayloadFetcher::receivers_of(const Delivery& delivery,
-                                                    const LateReader& reader) const {
-    std::vector<Settling*> receivers;
+std::vector<PayloadFetcher::Receiver> PayloadFetcher::receivers_of(const Delivery& delivery,
+                                                                   const LateReader& reader) const {
+    std::vector<Receiver> receivers;
     if (reader.state != LateReader::State::sending) return receivers;  // all is acknowledged
     for (const auto& [guid, one] : delivery.readers()) {
         const bool may_receive =
@@ -256,7 +256,7 @@ std::vector<Settling*> PayloadFetcher::receivers_of(const Delivery& delivery,
         for (const DeliveryTable::Match& match : deliveries_.of_reader(guid)) {
             Delivery& other = *deliveries_.find(match.key);
             if (other.readers().at(guid).wants_history())
-                receivers.push_back(&other.settling(guid));
+                receivers.push_back({&other.settling(guid), &one != &reader});
         }
     }
     return receivers;
@@ -280,7 +280,7 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
     std::size_t superseded = 0;
     std::size_t hidden = 0;
     const ServedGroup& group = delivery->group();
-    const std::vector<Settling*> told = receivers_of(*delivery, reader);
+    const std::vector<Receiver> told = receivers_of(*delivery, reader);
     const std::vector<OrderedValue> missed = delivery->newly_missed(reader, now);
     ArrivalSet skipped;
     for (store::ReadSample& sample : read.samples) {
@@ -336,8 +336,10 @@ bool PayloadFetcher::screen(const Target& to, const Stored& sample, Outgoing& re
     if (listed.instance == 0 || listed.lifecycle == Lifecycle::unregister) return true;
     // A sibling may match other writers than the reader for which the sample was judged.
     const bool is_shared = reader.shares_position() && delivery.readers().size() > 1;
-    for (Settling* settling : told)
+    for (const auto& [settling, overhears] : told) {
+        if (overhears) settling->on_overheard();
         settling->on_sent(reader, listed, is_outdated || is_shared);
+    }
     return true;
 }
 
@@ -365,8 +367,8 @@ bool PayloadFetcher::screen_frames(const Target& to, const Stored& sample, Outgo
             outdated.insert(frame);
             continue;
         }
-        for (Settling* settling : to.told)
-            settling->on_frame_sent(frame, source);
+        for (const Receiver& receiver : to.told)
+            receiver.settling->on_frame_sent(frame, source);
     }
     if (outdated.empty() && crossed.empty()) return true;
     auto rest = std::make_shared<std::vector<Buffer>>(1, without_frames(message, outdated));

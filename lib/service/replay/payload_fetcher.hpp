@@ -43,10 +43,14 @@ class PayloadFetcher {
     using Wanted = participant::Participant::PayloadRequest;
     using Stored = store::ReadSample;
     using Outgoing = rtps::ReplaySample;
+    struct Receiver {
+        Settling* settling;
+        bool overhears;  // the values are for a sibling
+    };
     struct Target {
         const Delivery& delivery;
         const LateReader& reader;
-        std::span<Settling* const> told;  // of each value that is sent
+        std::span<const Receiver> told;  // of each value that is sent
     };
     struct Request {
         EntityId writer;
@@ -60,8 +64,8 @@ class PayloadFetcher {
     // Puts the request into `ready_`, cut to what may be sent now, or else into `parked_`.
     void sort(Wanted wanted);
     // Whose order of values the reader's round can disturb, in any group of the topic.
-    [[nodiscard]] std::vector<Settling*> receivers_of(const Delivery& delivery,
-                                                      const LateReader& reader) const;
+    [[nodiscard]] std::vector<Receiver> receivers_of(const Delivery& delivery,
+                                                     const LateReader& reader) const;
     // Removes what has become outdated from `replay`. False: nothing of the sample is left.
     [[nodiscard]] bool screen(const Target& to, const Stored& sample, Outgoing& replay) const;
     [[nodiscard]] bool screen_frames(const Target& to,

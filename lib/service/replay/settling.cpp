@@ -572,6 +572,9 @@ void Settling::on_sent(const LateReader& sender,
             round.newest().needs_repeat(
                 input.rule, value.instance, round.value_of(last->second), round.value_of(value)))
             order.samples_taken.reset();
+        if (order.has_overheard &&
+            input.writer(last->second.id.writer).group != input.writer(value.id.writer).group)
+            order.unknown_after = 0;
         last->second = value;
     } else if (order.sent.size() < Reordering::most_sent) {
         order.sent.emplace(series, value);

@@ -64,6 +64,8 @@ class Settling {
     // The daemon sends a value, in the round of `sender`: the same reader with any group.
     // `is_outdated`: only a sibling reader needs the value.
     void on_sent(const LateReader& sender, const store::ListedSample& value, bool is_outdated);
+    // Precedes on_sent() for a value that goes to a sibling; see Reordering::has_overheard.
+    void on_overheard() { doubts_.order.has_overheard = true; }
     // See Reordering::sent_through.
     void on_late_acknowledgement(Arrival arrival) { doubts_.order.sent_through = arrival; }
     // Another daemon serves the reader, or none can. This daemon answers only for what it has sent.

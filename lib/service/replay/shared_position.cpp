@@ -9,6 +9,10 @@ bool was_served_since(const LateReader& sibling, MonoTime time) {
     return sibling.state == LateReader::State::sending || sibling.delivered > time;
 }
 
+bool follows(const LateReader& reader, const LateReader& sibling) {
+    return std::ranges::count(reader.request.follows, sibling.data.guid) != 0;
+}
+
 }  // namespace
 
 bool all_ask_for_history(const Siblings& readers) {
@@ -85,7 +89,7 @@ bool resends_beside_history(const LateReader& reader, const Siblings& readers) {
     return reader.shares_position() && reader.request.is_resend_only &&
            std::ranges::any_of(readers, [&](const auto& entry) {
                const LateReader& sibling = entry.second;
-               return sibling.state == LateReader::State::decided &&
+               return sibling.state == LateReader::State::decided && !follows(sibling, reader) &&
                       !sibling.decision.owed.without(reader.decision.owed).empty();
            });
 }
@@ -101,16 +105,47 @@ ArrivalSet reserved_for_siblings(const LateReader& reader) {
     return all.ranges().size() <= most_ranges ? all : ArrivalSet{};
 }
 
-bool is_reached(const LateReader& sibling, const LateReader& reader) {
+bool is_reached(const LateReader& sibling,
+                const LateReader& reader,
+                const rtps::ReplayWriter& writer) {
     return &sibling != &reader && reader.shares_position() && sibling.wants_history() &&
-           (reader.request.is_resend_only || sibling.state != LateReader::State::done);
+           (reader.request.is_resend_only || sibling.state != LateReader::State::done ||
+            may_overhear(sibling, reader, writer));
+}
+
+// After an outage or a restart, an old and a new reader appear together.
+bool is_older_sibling(const LateReader& sibling, const LateReader& reader) {
+    return after(sibling.appeared, Timing::endpoint_discovery) < reader.appeared ||
+           (sibling.has_had_round() && !reader.has_had_round());
+}
+
+bool has_had_history(const LateReader& reader, const rtps::ReplayWriter& writer) {
+    const auto status = writer.status(reader.data.guid);
+    return status && status->begun &&
+           (reader.state == LateReader::State::done || reader.request.is_resend_only);
+}
+
+// Only a reader that is catching up has a position of its own. The sibling must acknowledge, and
+// must not wait itself, which rules out a cycle.
+bool can_follow(const LateReader& reader,
+                const LateReader& sibling,
+                const Siblings& readers,
+                const rtps::ReplayWriter& writer) {
+    if (&sibling == &reader || !reader.shares_position() || reader.request.is_resend_only ||
+        !reader.asks_for_history() || !sibling.wants_history() || sibling.types_may_differ ||
+        sibling.data.qos.reliability != ReliabilityKind::reliable ||
+        !sibling.request.follows.empty())
+        return false;
+    const auto status = writer.status(reader.data.guid);
+    return status && !status->begun &&
+           (sibling.state == LateReader::State::done || all_ask_for_history(readers));
 }
 
 // A reader that is still catching up takes any DATA that arrives before its own GAP.
 bool may_overhear(const LateReader& sibling,
                   const LateReader& reader,
                   const rtps::ReplayWriter& writer) {
-    if (&sibling == &reader || !sibling.shares_position()) return false;
+    if (&sibling == &reader || !sibling.shares_position() || follows(reader, sibling)) return false;
     const auto status = writer.status(sibling.data.guid);
     const bool is_catching_up = sibling.data.qos.reliability != ReliabilityKind::reliable ||
                                 (status && status->is_catching_up);

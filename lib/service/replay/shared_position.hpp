@@ -41,7 +41,17 @@ using Siblings = std::map<Guid, LateReader>;  // the readers of one delivery
 
 // Whether the reader's round can overwrite a value at the sibling. A resend reaches all siblings,
 // and a first round those that are still catching up.
-[[nodiscard]] bool is_reached(const LateReader& sibling, const LateReader& reader);
+[[nodiscard]] bool is_reached(const LateReader& sibling,
+                              const LateReader& reader,
+                              const rtps::ReplayWriter& writer);
+[[nodiscard]] bool is_older_sibling(const LateReader& sibling, const LateReader& reader);
+// Whether the reader's first round is over, or was in the daemon's last run.
+[[nodiscard]] bool has_had_history(const LateReader& reader, const rtps::ReplayWriter& writer);
+// Whether the reader's first round can wait until the sibling has caught up, and so not reach it.
+[[nodiscard]] bool can_follow(const LateReader& reader,
+                              const LateReader& sibling,
+                              const Siblings& readers,
+                              const rtps::ReplayWriter& writer);
 // Whether the reader's round can reach the sibling without being that sibling's round too.
 [[nodiscard]] bool may_overhear(const LateReader& sibling,
                                 const LateReader& reader,

@@ -54,6 +54,9 @@ struct Reordering {
 
     // The last value that the daemon sent, by OrderingRule::series_of().
     std::unordered_map<std::uint64_t, store::ListedSample> sent{};
+    // The reader may have buffered some of `sent`, which were for a sibling, and deliver them after
+    // the later values of other groups.
+    bool has_overheard{false};
     // Set by a late ACKNACK: the reader had the values of `sent` before any later sample arrived.
     Arrival sent_through{store::max_arrival};
     // Sources whose own history may have arrived after the newer values of others.

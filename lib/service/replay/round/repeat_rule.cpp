@@ -28,6 +28,7 @@ class RepeatCheck {
             return false;
         if (round_.follows_chosen(sample_)) return true;
         const bool risks_unheard = may_overwrite_unheard(sample_, round_);
+        if (!risks_missed && !risks_unheard && follows_other_group()) return true;
         if (daemon_sent_older())
             return (sample_.arrival <= order_.sent_through && !was_replaced_in_outage()) ||
                    !(risks_missed || risks_unheard);
@@ -35,8 +36,10 @@ class RepeatCheck {
         if (daemon_may_have_sent_older()) {
             // After a recent value of the daemon's, the reader has no unstored one left to lose.
             // Behind a failed link, the daemon's value is more likely the earlier of the two.
+            // So it is beside a sibling, where each round has ended with the newest values.
+            const StoreGaps& gaps = round_.input().gaps;
             const bool is_unlikely =
-                round_.input().gaps.is_behind_link || !is_in_interrupted_check();
+                gaps.is_behind_link || gaps.concerns_sibling || !is_in_interrupted_check();
             return order_.replayed.contains(series_) ||
                    !(may_risk_missed || (risks_unheard && is_unlikely));
         }
@@ -102,6 +105,18 @@ class RepeatCheck {
     [[nodiscard]] bool may_be_rejected() const {
         return order_.may_be_rejected &&
                round_.input().reader.acknowledged.contains(sample_.arrival);
+    }
+
+    // Whether the first round of another group may send an older value. A later repeat would be a
+    // resend, which reaches the reader's siblings and which an outage can prevent.
+    [[nodiscard]] bool follows_other_group() const {
+        const RoundInput& input = round_.input();
+        if (!input.ends_with_repeats() || input.is_resend_only) return false;
+        return instance_has([this](const OrderedValue& other) {
+            const WriterState& writer = round_.writer(other.id.writer);
+            return writer.group != round_.writer(value_.id.writer).group && !writer.is_observed &&
+                   must_follow(other);
+        });
     }
 
     [[nodiscard]] bool daemon_sent_older() const {

@@ -48,8 +48,8 @@ bool RoundInput::may_have_crossed_values() const {
 }
 
 bool RoundInput::has_heard_rivals() const {
-    return !rule.drops_older() && !rule.is_for_daemon && writers.size() > 1 &&
-           std::ranges::any_of(writers, [this](const auto& one) {
+    return !rule.drops_older() && !rule.is_per_writer && !rule.is_for_daemon &&
+           writers.size() > 1 && std::ranges::any_of(writers, [this](const auto& one) {
                return heard_after(one.first) != store::max_arrival;
            });
 }

@@ -121,9 +121,10 @@ struct StoreGaps {
     bool is_missed_beside_reader{false};  // one of them was written on a remote reader's own host
     // A writer that ended unseen may have replaced the values up to this arrival. 0: none.
     Arrival unheard_after{0};
-    WallTime unheard_until{};           // the same as a time, for the samples that have moved
-    bool is_behind_link{false};         // that writer was cut off together with the reader
-    bool was_matched{false};            // with the reader in the last run, or with an older sibling
+    WallTime unheard_until{};      // the same as a time, for the samples that have moved
+    bool is_behind_link{false};    // that writer was cut off together with the reader
+    bool concerns_sibling{false};  // a sibling that the round reaches may have that writer's values
+    bool was_matched{false};       // with the reader in the last run, or with an older sibling
     bool has_unrecorded_writer{false};  // which matches the reader
     bool evicts{false};                 // a contract of the topic is KEEP_LAST
     // The writers of other groups that may have sent the reader values which the store has evicted.
