@@ -11,6 +11,11 @@ constexpr Duration barrier_patience = std::chrono::seconds{10};
 // A sibling's own round may also wait for a settling window, which takes up to 15 s.
 constexpr Duration turn_patience = barrier_patience + std::chrono::seconds{15};
 
+// See ReplayReader::allow_large_fragments().
+bool is_single_use(const ReplayShare& share, const ReplayReader& reader) {
+    return share.largest_payload > replay_pace::poll_octets && reader.may_take_large_fragments();
+}
+
 }  // namespace
 
 ReplayWriter::ReplayWriter(EntityId own, std::int32_t first_count)
@@ -140,42 +145,48 @@ void ReplayWriter::prepare(std::vector<ReplayShare> shares, const HistoryOrder& 
         }
         if (process == nullptr) return;
         owed = merge(std::move(owed));
-        // What is left open for one and owed to another has to be numbered twice: then for the
-        // former, and last.
-        const auto twice =
-            std::stable_partition(shares.begin(), shares.end(), [&](const ReplayShare& share) {
-                return !overlap(owed, share.open);
-            });
         const std::vector<SequenceRange> first =
             process->numbers.assign(order.sorted(owed), above).owned;
-        if (twice == shares.end())
+        // What is left open for one and owed to another has to be numbered twice: then for the
+        // former, and last.
+        if (!overlap(owed, merge(open)))
             process->numbers.assign(order.sorted(merge(std::move(open))),
                                     first.empty() ? above : first.back().last);
     }
+    std::erase_if(shares, [this](const ReplayShare& share) {
+        const ReplayReader* const target = find(share.reader).reader;
+        return target == nullptr || (target->begun() && !target->has_its_share());
+    });
+    // A sample's latest number is reused, so all owed samples precede the numbers of any open tail.
+    for (const ReplayShare& share : shares) {
+        const auto [process, target] = find(share.reader);
+        if (is_single_use(share, *target)) continue;
+        process->prepared[share.reader].owned =
+            process->numbers.assign(order.sorted(share.owed), std::max(used, target->share().high())).owned;
+    }
     for (const ReplayShare& share : shares)
-        prepare(find(share.reader), share, order, used);
+        prepare_rest(find(share.reader), share, order, used);
 }
 
-void ReplayWriter::prepare(const Place& place,
+void ReplayWriter::prepare_rest(const Place& place,
                            const ReplayShare& share,
                            const HistoryOrder& order,
                            SequenceNumber used) {
     const auto [process, target] = place;
-    if (target == nullptr || (target->begun() && !target->has_its_share())) return;
     Process::Prepared& prepared = process->prepared[share.reader];
-    const bool is_single_use =
-        share.largest_payload > replay_pace::poll_octets && target->may_take_large_fragments();
     const SequenceNumber first_fresh = next(process->numbers.last());
-    SequenceNumber above =
-        is_single_use ? previous(first_fresh) : std::max(used, target->share().high());
-    prepared.owned = process->numbers.assign(order.sorted(share.owed), above).owned;
+    SequenceNumber above = std::max(used, target->share().high());
+    if (is_single_use(share, *target)) {
+        above = previous(first_fresh);
+        prepared.owned = process->numbers.assign(order.sorted(share.owed), above).owned;
+    }
     if (!prepared.owned.empty()) above = prepared.owned.back().last;
     prepared.open = process->numbers.assign(order.sorted(share.open), above).owned;
     prepared.end.reset();
     prepared.follows = share.follows;
     if (share.ends_sets && !(prepared.owned.empty() && prepared.open.empty()))
         prepared.end = process->numbers.skip();
-    if (!is_single_use) return;
+    if (!is_single_use(share, *target)) return;
     process->numbers.retire();
     target->allow_large_fragments({first_fresh, process->numbers.last()});
 }

@@ -193,8 +193,8 @@ class ReplayWriter {
     };
     [[nodiscard]] Place find(const Guid& reader) const;
     [[nodiscard]] Process& process_of(const GuidPrefix& name);
-    // The share gets no number up to `used`.
-    void prepare(const Place& place,
+    // Numbers the open tail, and a single-use share. The share gets no number up to `used`.
+    void prepare_rest(const Place& place,
                  const ReplayShare& share,
                  const HistoryOrder& order,
                  SequenceNumber used);

@@ -352,14 +352,14 @@ void Delivery::note_sibling_gaps(LateReader& reader, MonoTime now) const {
     const rtps::ReplayWriter& writer = facts_.replay_writer(group_);
     for (const auto& [guid, sibling] : readers_) {
         const bool is_older = is_older_sibling(sibling, reader);
-        // A sibling in its own first round may take seconds, so it is awaited only if it is at
+        // A sibling in a round may take seconds, so it is awaited only if it is at
         // risk.
         const auto is_at_risk = [&, &other = sibling] {
             return may_have_unstored(scope(other, now)) &&
                    (is_older || !may_have_unstored(scope(reader, now)));
         };
         if (can_follow(reader, sibling, readers_, writer) &&
-            (has_had_history(sibling, writer) || is_at_risk())) {
+            (sibling.state == State::done || is_at_risk())) {
             request.follows.push_back(guid);
             continue;
         }

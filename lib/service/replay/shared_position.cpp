@@ -119,23 +119,20 @@ bool is_older_sibling(const LateReader& sibling, const LateReader& reader) {
            (sibling.has_had_round() && !reader.has_had_round());
 }
 
-bool has_had_history(const LateReader& reader, const rtps::ReplayWriter& writer) {
-    const auto status = writer.status(reader.data.guid);
-    return status && status->begun &&
-           (reader.state == LateReader::State::done || reader.request.is_resend_only);
-}
-
 // Only a reader that is catching up has a position of its own. The sibling must acknowledge, and
-// must not wait itself, which rules out a cycle.
+// must not wait for a round itself, which rules out a cycle.
 bool can_follow(const LateReader& reader,
                 const LateReader& sibling,
                 const Siblings& readers,
                 const rtps::ReplayWriter& writer) {
     if (&sibling == &reader || !reader.shares_position() || reader.request.is_resend_only ||
         !reader.asks_for_history() || !sibling.wants_history() || sibling.types_may_differ ||
-        sibling.data.qos.reliability != ReliabilityKind::reliable ||
-        !sibling.request.follows.empty())
+        sibling.data.qos.reliability != ReliabilityKind::reliable)
         return false;
+    const auto is_awaited = [&](const auto& entry) {
+        return entry.second.state != LateReader::State::done && follows(sibling, entry.second);
+    };
+    if (std::ranges::any_of(readers, is_awaited)) return false;
     const auto status = writer.status(reader.data.guid);
     return status && !status->begun &&
            (sibling.state == LateReader::State::done || all_ask_for_history(readers));
@@ -149,8 +146,9 @@ bool may_overhear(const LateReader& sibling,
     const auto status = writer.status(sibling.data.guid);
     const bool is_catching_up = sibling.data.qos.reliability != ReliabilityKind::reliable ||
                                 (status && status->is_catching_up);
-    const bool wants_other_samples =
-        sibling.rule.drops_older() || sibling.state == LateReader::State::done;
+    const bool wants_other_samples = sibling.rule.drops_older() ||
+                                     sibling.state == LateReader::State::done ||
+                                     follows(sibling, reader);
     return sibling.state == LateReader::State::monitoring ||
            (wants_other_samples && is_catching_up);
 }

@@ -45,8 +45,6 @@ using Siblings = std::map<Guid, LateReader>;  // the readers of one delivery
                               const LateReader& reader,
                               const rtps::ReplayWriter& writer);
 [[nodiscard]] bool is_older_sibling(const LateReader& sibling, const LateReader& reader);
-// Whether the reader's first round is over, or was in the daemon's last run.
-[[nodiscard]] bool has_had_history(const LateReader& reader, const rtps::ReplayWriter& writer);
 // Whether the reader's first round can wait until the sibling has caught up, and so not reach it.
 [[nodiscard]] bool can_follow(const LateReader& reader,
                               const LateReader& sibling,
