@@ -108,8 +108,8 @@ void ReplayReader::extend(SequenceNumber high, MonoTime now) {
 
 void ReplayReader::confirm_position(SequenceNumber high, MonoTime now) {
     extend(high, now);
-    if (!complete() || share_.samples() > 0) return;
-    acked_ = next_send_ = next_load_ = SequenceNumber{1};
+    if (!begun_ || !traits_.reliable) return;
+    is_position_in_doubt_ = true;
     heartbeat_delay_ = {};
     heartbeat_due_ = now;
 }
@@ -160,7 +160,7 @@ void ReplayReader::acknowledge(SequenceNumber base) {
     while (sets_.size() > 1 && sets_[1].first <= base)
         sets_.pop_front();
     heartbeat_delay_ = {};
-    if (settled()) heartbeat_due_ = MonoTime::max();
+    if (settled() && !is_position_in_doubt_) heartbeat_due_ = MonoTime::max();
 }
 
 void ReplayReader::on_acknack(const wire::AckNack& acknack,
@@ -635,8 +635,9 @@ void ReplayReader::send_heartbeat(const ReplayContext& context, MonoTime now, Ou
     SequenceNumber last = announces_all(context) ? share_.high() : previous(next_send_);
     // The request for one number more acknowledges all those before it.
     if (traits_.only_nacks && !settled()) last = next(last);
-    put_heartbeat(last, settled(), context, out);
-    if (settled()) {
+    const bool is_final = settled() && !is_position_in_doubt_;
+    put_heartbeat(last, is_final, context, out);
+    if (is_final) {
         heartbeat_due_ = MonoTime::max();
         return;
     }

@@ -114,8 +114,9 @@ class ReplayReader {
     // an expired lease, is behind what it has acknowledged until a request gets it a GAP.
     void note_position(const wire::SequenceNumberSet& wanted) {
         has_lost_position_ = wanted.base < acked_ && wanted.num_bits == 0;
+        if (wanted.base >= acked_) is_position_in_doubt_ = false;
     }
-    [[nodiscard]] bool is_catching_up() const { return !complete() || has_lost_position_; }
+    [[nodiscard]] bool is_catching_up() const { return !complete() || has_lost_position_ || is_position_in_doubt_; }
     // Of the open numbers `owned` are the reader's; the others are irrelevant to it.
     void close(const std::vector<SequenceRange>& owned, MonoTime now);
     // Samples of the instance that `is_replaced` holds for, by their source timestamps, are not
@@ -125,7 +126,7 @@ class ReplayReader {
                           MonoTime now);
     // Numbers up to `high` now exist for others of its process; they are irrelevant to this reader.
     void extend(SequenceNumber high, MonoTime now);
-    // The same, and a reader without samples of its own must acknowledge its GAP once more.
+    // The same, and the reader counts as catching up until it has acknowledged its position again.
     void confirm_position(SequenceNumber high, MonoTime now);
     // Keeps this reader's samples from a volatile reader of its process; null if there is none.
     void bypass(const ReplayReader* sibling);
@@ -255,6 +256,7 @@ class ReplayReader {
     ReplayReaderTraits traits_;
     std::optional<ReplayChannel> bypassed_;  // see bypass()
     bool has_lost_position_{false};
+    bool is_position_in_doubt_{false};  // see confirm_position()
     bool begun_{false};
     ReaderShare share_;
     SequenceNumber acked_{1};

@@ -806,14 +806,13 @@ class ReaderJudge {
     }
 
     // Whether the writer had lost the reader at that time, in an outage of the link that the daemon
-    // cannot have seen, because it was down. The outage may outlast the downtime by `overhang`.
-    [[nodiscard]] bool is_in_unseen_outage(const Writer& writer,
-                                           Time time,
-                                           Time overhang = {}) const {
+    // cannot have seen, because it was down. Through Wi-Fi, a working link also takes up to 500 ms
+    // to answer a new daemon.
+    [[nodiscard]] bool is_in_unseen_outage(const Writer& writer, Time time) const {
         if (reader_.is_remote == writer.is_remote) return false;
         return std::ranges::any_of(model_.outcome.link_down, [&](const Period& down) {
             const auto hides = [&](const Period& off) {
-                return off.from < down.from + 1s && down.to <= off.to + overhang;
+                return off.from < down.from + 1s && down.to <= off.to + 500ms;
             };
             return record_.started < down.from && down.from <= time &&
                    time < down.to + time_to_rediscover &&
@@ -822,10 +821,9 @@ class ReaderJudge {
     }
 
     // Whether a writer has sent the sample when it found the reader again after such an outage.
-    // Through Wi-Fi, a working link also takes up to 500 ms to answer a new daemon.
     [[nodiscard]] bool follows_unseen_outage(const Sample& sample) const {
         return sample.sender == Sender::writer &&
-               is_in_unseen_outage(model_.writer_of(sample.operation), sample.at, 500ms);
+               is_in_unseen_outage(model_.writer_of(sample.operation), sample.at);
     }
 
     // When the daemon has decided at the latest on a sample that was due from that time on.

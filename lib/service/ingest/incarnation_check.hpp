@@ -19,7 +19,9 @@ class IncarnationCheck {
           last_(stored.writer.last_safe),
           newest_(stored.newest),
           is_exact_(stored.is_exact),
-          written_(stored.written) {}
+          written_(stored.written),
+          last_unsafe_(stored.last_unsafe),
+          last_written_(stored.writer.last_written) {}
 
     // Whether the store knows the number. The check is over with the first that it does not.
     [[nodiscard]] bool knows(SequenceNumber number) const { return number <= last_; }
@@ -48,6 +50,17 @@ class IncarnationCheck {
                to_wall_time(sample.source_timestamp) > to_wall_time(copy->second) + rounding;
     }
 
+    // Whether the store has the number, although it is not safe yet.
+    [[nodiscard]] bool is_unsafe(SequenceNumber number) const {
+        return last_ < number && number <= last_unsafe_;
+    }
+    // Whether a sample under such a number is a new one, which the store would take for a
+    // duplicate.
+    [[nodiscard]] bool follows_unsafe(const rtps::ReceivedSample& sample) const {
+        return is_unsafe(sample.number) && !sample.irrelevant && sample.source_timestamp.valid() &&
+               to_wall_time(sample.source_timestamp) > to_wall_time(last_written_) + rounding;
+    }
+
   private:
     // An application's own timestamps can be a little older, or count from another epoch.
     [[nodiscard]] bool is_of_earlier_run(WallTime written) const {
@@ -63,6 +76,8 @@ class IncarnationCheck {
     Timestamp newest_;
     bool is_exact_;
     std::map<SequenceNumber, Timestamp> written_;
+    SequenceNumber last_unsafe_;
+    Timestamp last_written_;
     bool has_database_{false};
 };
 

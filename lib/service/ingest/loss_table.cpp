@@ -237,7 +237,9 @@ void LossTable::report_lost(const ServedGroup& group,
         return context_.report(samples.event(group.meta.key.topic), to_string(writer.source), now);
     const auto [known, is_new] = waiting->second.lost_samples.try_emplace(writer.source, samples);
     if (is_new) return;
-    known->second.span.last = lost.last;
+    // A restarted program may have lost lower numbers than its earlier run.
+    SequenceRange& span = known->second.span;
+    span = {std::min(span.first, lost.first), std::max(span.last, lost.last)};
     known->second.count += samples.count;
 }
 
@@ -392,6 +394,10 @@ const Loss* LossTable::find(const GroupKey& key, const SampleId& last) const {
     if (found == groups_.end()) return nullptr;
     for (const Loss& loss : found->second.record.losses) {
         if (loss.writer == last.writer && loss.last == last.number) return &loss;
+        // The merged losses of several writers name none.
+        if (loss.writer == Guid{} && loss.cause == Loss::Cause::before_match &&
+            last.number <= last_before_match(key, last.writer))
+            return &loss;
     }
     return nullptr;
 }

@@ -286,8 +286,8 @@ const discovery::EndpointData* WriterTable::on_resumed(const store::WriterResume
         !resumed.is_exact && sources_.of(writer.source).endpoint == writer.data.guid;
     // The store may have only copies, without the samples before them.
     const bool has_copies = !resumed.written.empty() && resumed.writer.restarted_after == 0;
-    const bool is_checked =
-        (writer.is_resumed || has_copies) && writer.source != writer.data.guid && !is_same;
+    const bool is_checked = (writer.is_resumed || has_copies || resumed.last_unsafe.value > 0) &&
+                            writer.source != writer.data.guid && !is_same;
     writer.stored_through =
         is_checked ? SequenceNumber{} : std::max(writer.stored_through, resumed.writer.last_safe);
     if (is_checked) {
@@ -494,10 +494,10 @@ bool WriterTable::is_unknown(ServedGroup& group,
     if (found == checks_.end()) return true;
     if (restarted.contains(sample.writer)) return false;
     IncarnationCheck& check = found->second;
-    const bool follows_copy = check.follows_copy(sample);
-    if (!check.knows(sample.number) && !follows_copy) {
+    const bool has_restarted = check.follows_copy(sample) || check.follows_unsafe(sample);
+    if (!check.knows(sample.number) && !has_restarted) {
         sample.first = std::max(sample.first, next(check.last()));
-        checks_.erase(found);
+        if (!check.is_unsafe(next(sample.number))) checks_.erase(found);
         return true;
     }
     // A writer that has dropped an instance with its unregister announces a lower last number too.
@@ -505,7 +505,7 @@ bool WriterTable::is_unknown(ServedGroup& group,
     const bool is_behind = !sample.irrelevant && status && status->heartbeat_seen &&
                            status->announced_last < check.last() &&
                            source.last_unregister < check.last();
-    if (!follows_copy && !is_behind && !check.is_new(sample)) {
+    if (!has_restarted && !is_behind && !check.is_new(sample)) {
         // The writer has the database of its earlier run, and so the last samples of that run.
         if (!sample.irrelevant) sources_.on_stayed(source.source);
         parts_.recorder.pass(group.handle, sample);

@@ -49,11 +49,20 @@ bool may_get_older_values(const ReaderScope& scope) {
 }
 
 // The next round need not wait for a window, unless only the tail can make up for a writer's end:
-// beside other readers of the process, or for a router's samples. A value that may have been
-// overwritten is more urgent than the siblings' duplicates.
-bool needs_tail(const LateReader& reader, const Siblings& readers) {
+// beside other readers of the process, or for a router's samples. More urgent than the siblings'
+// duplicates is a value that may have been overwritten, or that the reader buffers until its GAP.
+// That GAP waits for the siblings' acknowledgements, so that the buffer has no hole.
+bool needs_tail(const LateReader& reader,
+                const Siblings& readers,
+                const rtps::ReplayWriter& writer) {
     const auto is_relayed = [](const auto& share) { return !share.second.relayed.empty(); };
-    return (readers.size() > 1 && reader.shares_position() && !reader.request.has_crossed) ||
+    const auto is_in_flight = [&](const auto& one) {
+        return writer.first_unacknowledged(one.first).has_value();
+    };
+    const bool is_urgent =
+        reader.request.has_crossed || (reader.settling.doubts().order.has_overheard &&
+                                       std::ranges::none_of(readers, is_in_flight));
+    return (readers.size() > 1 && reader.shares_position() && !is_urgent) ||
            std::ranges::any_of(reader.round.input().shares, is_relayed);
 }
 
@@ -130,7 +139,7 @@ MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
         return MonoTime::max();
     }
     const Doubts& doubts = reader.settling.doubts();
-    const bool gives_way = !needs_tail(reader, readers_) &&
+    const bool gives_way = !needs_tail(reader, readers_, facts_.replay_writer(group_)) &&
                            (is_requested || !doubts.lacks.empty() || !doubts.order.sent.empty());
     std::erase_if(decision.promised, [&](const auto& entry) {
         const auto& [source, arrivals] = entry;

@@ -309,10 +309,10 @@ bool DomainFacts::is_being_discovered(const GuidPrefix& peer) const {
 bool DomainFacts::may_lack(const LateReader& reader, const CopiedSource& copied) const {
     if (!reader.wants_history() || reader.is_daemon()) return false;
     if (discovery::ignores_older_values(reader.data)) return true;
-    if (reader.was_served_before()) return false;
+    if (from_.peers.had_lost(copied.daemon) && reader.location.is_local) return true;
     const discovery::RemoteParticipant* daemon = from_.replay.spdp().find(copied.daemon);
-    return (daemon != nullptr && after(reader.appeared, Timing::rediscovery) >= daemon->found) ||
-           (from_.peers.had_lost(copied.daemon) && reader.location.is_local);
+    return !reader.was_served_before() && daemon != nullptr &&
+           after(reader.appeared, Timing::rediscovery) >= daemon->found;
 }
 
 Precedence DomainFacts::precedence(const ServedGroup& group,

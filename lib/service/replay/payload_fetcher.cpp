@@ -70,6 +70,17 @@ bool may_buffer_older(const Delivery& delivery,
     return status && status->begun && !status->complete;
 }
 
+Reception reception_of(Arrival arrival,
+                       const LateReader& sender,
+                       const LateReader& receiver,
+                       const ServedGroup& group) {
+    const bool has_begun = receiver.state >= LateReader::State::sending;
+    if (&receiver == &sender || (has_begun && receiver.decision.spans.contains(arrival))) return {};
+    // After a history, other groups wait until such a reader has its GAP; see last_in_order().
+    const bool is_ordered = receiver.state == LateReader::State::done && is_history(group);
+    return {.is_uncertain = has_begun, .is_buffered = !is_ordered};
+}
+
 // The deliveries of all readers that a sample for `reader` can reach.
 std::set<DeliveryKey> deliveries_reached(const DeliveryTable& table,
                                          const Delivery& delivery,
@@ -256,7 +267,7 @@ std::vector<PayloadFetcher::Receiver> PayloadFetcher::receivers_of(const Deliver
         for (const DeliveryTable::Match& match : deliveries_.of_reader(guid)) {
             Delivery& other = *deliveries_.find(match.key);
             if (other.readers().at(guid).wants_history())
-                receivers.push_back({&other.settling(guid), &one != &reader});
+                receivers.push_back({&other.settling(guid), &one});
         }
     }
     return receivers;
@@ -336,10 +347,11 @@ bool PayloadFetcher::screen(const Target& to, const Stored& sample, Outgoing& re
     if (listed.instance == 0 || listed.lifecycle == Lifecycle::unregister) return true;
     // A sibling may match other writers than the reader for which the sample was judged.
     const bool is_shared = reader.shares_position() && delivery.readers().size() > 1;
-    for (const auto& [settling, overhears] : told) {
-        if (overhears) settling->on_overheard();
-        settling->on_sent(reader, listed, is_outdated || is_shared);
-    }
+    for (const auto& [settling, receiver] : told)
+        settling->on_sent(reader,
+                          listed,
+                          is_outdated || is_shared,
+                          reception_of(sample.arrival, reader, *receiver, group));
     return true;
 }
 

@@ -45,7 +45,7 @@ class PayloadFetcher {
     using Outgoing = rtps::ReplaySample;
     struct Receiver {
         Settling* settling;
-        bool overhears;  // the values are for a sibling
+        const LateReader* reader;  // in the group that sends
     };
     struct Target {
         const Delivery& delivery;

@@ -545,7 +545,8 @@ void Settling::on_writer_unconfined(const ReaderScope& scope, const Guid& source
 
 void Settling::on_sent(const LateReader& sender,
                        const store::ListedSample& value,
-                       bool is_outdated) {
+                       bool is_outdated,
+                       Reception reception) {
     invariant(sender.state == LateReader::State::sending && value.instance != 0,
               "only a round's values of known instances can be reordered");
     const Round& round = sender.round;
@@ -567,15 +568,17 @@ void Settling::on_sent(const LateReader& sender,
     order.summary = std::min(order.summary, sender.decision.unordered_after);
     const std::uint64_t series = input.rule.series_of(value.instance, value.id.writer);
     order.series.add(series);
+    order.has_overheard = order.has_overheard || reception.is_buffered;
     if (const auto last = order.sent.find(series); last != order.sent.end()) {
-        if (order.samples_taken &&
-            round.newest().needs_repeat(
-                input.rule, value.instance, round.value_of(last->second), round.value_of(value)))
-            order.samples_taken.reset();
-        if (order.has_overheard &&
-            input.writer(last->second.id.writer).group != input.writer(value.id.writer).group)
-            order.unknown_after = 0;
-        last->second = value;
+        const bool is_older = round.newest().needs_repeat(
+            input.rule, value.instance, round.value_of(last->second), round.value_of(value));
+        if (is_older) order.samples_taken.reset();
+        // Where it is unknown which of the two comes last, the older one counts.
+        const bool is_uncertain =
+            reception.is_uncertain ||
+            (order.has_overheard &&
+             input.writer(last->second.id.writer).group != input.writer(value.id.writer).group);
+        if (is_older || !is_uncertain) last->second = value;
     } else if (order.sent.size() < Reordering::most_sent) {
         order.sent.emplace(series, value);
     } else {

@@ -12,6 +12,12 @@
 
 namespace durability::service {
 
+// How a reader gets a value that the daemon sends. Both are false for one of its own round.
+struct Reception {
+    bool is_uncertain{false};  // the value is for a sibling, and the reader's GAP may overtake it
+    bool is_buffered{false};   // see Reordering::has_overheard
+};
+
 class Settling {
   public:
     // --- the record that a restart of the daemon keeps
@@ -63,9 +69,10 @@ class Settling {
     void on_writer_unconfined(const ReaderScope& scope, const Guid& source);
     // The daemon sends a value, in the round of `sender`: the same reader with any group.
     // `is_outdated`: only a sibling reader needs the value.
-    void on_sent(const LateReader& sender, const store::ListedSample& value, bool is_outdated);
-    // Precedes on_sent() for a value that goes to a sibling; see Reordering::has_overheard.
-    void on_overheard() { doubts_.order.has_overheard = true; }
+    void on_sent(const LateReader& sender,
+                 const store::ListedSample& value,
+                 bool is_outdated,
+                 Reception reception);
     // See Reordering::sent_through.
     void on_late_acknowledgement(Arrival arrival) { doubts_.order.sent_through = arrival; }
     // Another daemon serves the reader, or none can. This daemon answers only for what it has sent.

@@ -507,6 +507,8 @@ struct WriterResumed {
     // Unless `is_exact`: the timestamps of the writer's retained samples.
     std::map<SequenceNumber, Timestamp> written{};
     Arrival last_arrival{0};  // of the whole store, so far
+    // The number of the sample `writer.last_written`, if that is stored and not safe yet. Else 0.
+    SequenceNumber last_unsafe{};
 };
 // Values that a writer had asked to keep were evicted for a limit, or rejected at one.
 struct SamplesDropped {

@@ -25,6 +25,9 @@ void find_newest(const SegmentTable& segments,
                  Arrival restarted_after,
                  WriterResumed& answer) {
     const SampleIndex::Entry& last = group.writers[writer].last_seen;
+    if (last.number > answer.writer.last_safe && last.source_timestamp.valid() &&
+        last.arrival > std::max(restarted_after, answer.writer.restarted_after))
+        answer.last_unsafe = last.number;
     if (last.number == answer.writer.last_safe && last.arrival > restarted_after &&
         last.source_timestamp.valid()) {
         answer.newest = last.source_timestamp;

@@ -36,10 +36,13 @@ class RepeatCheck {
         if (daemon_may_have_sent_older()) {
             // After a recent value of the daemon's, the reader has no unstored one left to lose.
             // Behind a failed link, the daemon's value is more likely the earlier of the two.
-            // So it is beside a sibling, where each round has ended with the newest values.
+            // A sibling's value is risked only if the store shows an older value to correct.
             const StoreGaps& gaps = round_.input().gaps;
+            const bool spares_sibling =
+                gaps.concerns_sibling &&
+                !instance_has([this](const OrderedValue& one) { return must_follow(one); });
             const bool is_unlikely =
-                gaps.is_behind_link || gaps.concerns_sibling || !is_in_interrupted_check();
+                gaps.is_behind_link || spares_sibling || !is_in_interrupted_check();
             return order_.replayed.contains(series_) ||
                    !(may_risk_missed || (risks_unheard && is_unlikely));
         }
