@@ -890,8 +890,7 @@ class ReaderJudge {
     }
 
     // A KEEP_LAST sibling was there when one of its writers ended in a downtime, and so may have a
-    // newer value than the operation. A repeat would reach that sibling, and so would the first
-    // history of a reader that the daemon finds together with it.
+    // newer value than the operation. A repeat would reach that sibling.
     [[nodiscard]] bool spares_sibling_of_downtime(std::size_t operation) const {
         const auto is_spared = [&](std::size_t index) {
             const Reader& sibling = model_.scenario.readers[index];
@@ -978,49 +977,61 @@ class ReaderJudge {
         return std::ranges::adjacent_find(downtimes, hides) != downtimes.end();
     }
 
-    // Whether a writer beside a remote reader has crashed just before an outage of their link, or
-    // ended during it. The daemon cannot tell that this writer has written nothing.
-    [[nodiscard]] bool has_vanished_writer_without_operations() const {
+    // Whether a writer of the reader that has ended without an operation passes the test with an
+    // outage.
+    [[nodiscard]] bool has_ended_idle_writer(const auto& test) const {
         for (std::size_t index = 0; index < model_.scenario.writers.size(); ++index) {
             const Writer& writer = model_.scenario.writers[index];
             const WriterRecord& record = model_.outcome.writers[index];
-            if (!reader_.is_remote || !writer.is_remote || !matches(writer, reader_) ||
-                record.life.to == never ||
-                std::ranges::count(model_.scenario.operations, index, &Operation::writer) > 0)
-                continue;
-            const Period unnoticed{record.life.to,
-                                   record.life.to + (record.has_crashed ? owner_lease : Time{})};
-            const auto hides = [&](const Period& down) {
-                return down.overlaps(unnoticed) &&
-                       down.from < std::max(record.life.to, record_.started) + delivery_time * 3 &&
-                       record_.started < down.to;
-            };
-            if (std::ranges::any_of(model_.outcome.link_down, hides)) return true;
+            const auto hides = [&](const Period& down) { return test(writer, record, down); };
+            if (matches(writer, reader_) && record.life.to != never &&
+                std::ranges::count(model_.scenario.operations, index, &Operation::writer) == 0 &&
+                std::ranges::any_of(model_.outcome.link_down, hides))
+                return true;
         }
         return false;
     }
 
+    // Whether a writer beside a remote reader has crashed just before an outage of their link, or
+    // ended during it.
+    [[nodiscard]] bool has_vanished_writer_without_operations() const {
+        return reader_.is_remote &&
+               has_ended_idle_writer(
+                   [this](const Writer& writer, const WriterRecord& record, const Period& down) {
+                       const Period unnoticed{
+                           record.life.to,
+                           record.life.to + (record.has_crashed ? owner_lease : Time{})};
+                       return writer.is_remote && down.overlaps(unnoticed) &&
+                              down.from <
+                                  std::max(record.life.to, record_.started) + delivery_time * 3 &&
+                              record_.started < down.to;
+                   });
+    }
+
     // Whether an outage has hidden the end of a remote writer without operations, and has ended
-    // after the operation was written. That writer may have come back only to the reader.
+    // after the operation was written. That writer may have come back only to the reader, which the
+    // daemon suspects behind the link, or when another writer returns from the same outage.
     [[nodiscard]] bool has_lost_writer_without_operations(std::size_t operation) const {
-        for (std::size_t index = 0; index < model_.scenario.writers.size(); ++index) {
-            const Writer& writer = model_.scenario.writers[index];
-            const WriterRecord& record = model_.outcome.writers[index];
-            if (!model_.is_behind_link(writer) || !matches(writer, reader_) ||
-                record.life.to == never ||
-                std::ranges::count(model_.scenario.operations, index, &Operation::writer) > 0)
-                continue;
-            const auto hides = [&](const Period& down) {
+        const auto has_other = [this](const Writer& lost, Period period) {
+            for (std::size_t index = 0; index < model_.scenario.writers.size(); ++index) {
+                const Writer& other = model_.scenario.writers[index];
+                if (&other != &lost && model_.is_behind_link(other) &&
+                    model_.outcome.writers[index].life.overlaps(period))
+                    return true;
+            }
+            return false;
+        };
+        return has_ended_idle_writer(
+            [&](const Writer& writer, const WriterRecord& record, const Period& down) {
                 const Time last_heard = std::min(record.life.to, down.from);
                 const Time back = down.to + time_to_rediscover;
-                return record.life.from < down.from && record.life.to < back &&
+                return model_.is_behind_link(writer) && record.life.from < down.from &&
+                       record.life.to < back &&
                        down.overlaps({last_heard + shortest_lease, last_heard + owner_lease}) &&
                        record_.started < last_heard + owner_lease &&
-                       model_.written(operation) < back;
-            };
-            if (std::ranges::any_of(model_.outcome.link_down, hides)) return true;
-        }
-        return false;
+                       model_.written(operation) < back &&
+                       (reader_.is_remote || has_other(writer, {down.to, back}));
+            });
     }
 
     // Whether the reader may have a newer operation that the daemon could not get. The daemon knows

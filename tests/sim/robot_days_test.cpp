@@ -202,6 +202,7 @@ TEST_CASE("robot days: rare situations of crash cover beyond the usual seeds", "
         {"a late backlog arrives after a live value that has replaced the daemon's", 182457157},
         {"a confined node publishes, and crashes before it has named its writer", 101225339},
         {"a subscriber that starts in an unseen outage looks like a new one", 195867760},
+        {"the daemon stops before a subscriber has acknowledged its frame", 48520153},
     }));
     INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);
     const Plan plan = generate_day_with_launches(seed);

@@ -19,6 +19,7 @@
 #include "service/core/sample_pace.hpp"
 #include "service/core/serve_policy.hpp"
 #include "service/core/source_set.hpp"
+#include "service/core/timing.hpp"
 #include "store/api/commands.hpp"
 
 #include <cstdint>
@@ -68,6 +69,11 @@ struct SourceWriter {
     std::optional<std::uint64_t> samples_at_lapse;
     std::uint64_t largest_sample{0};  // by sample_limit(), as its reader was last told
 
+    // Whether a link has hidden the writer since its creation, or its host's clock is behind.
+    [[nodiscard]] bool is_found_late(WallTime now) const {
+        return !location.is_on_this_machine() && data.created.valid() &&
+               now - to_wall_time(data.created) > Timing::unreachable;
+    }
     // Whether a sample of the source with that timestamp is from an earlier run of the program.
     [[nodiscard]] bool is_created_after(Timestamp written) const {
         return source != data.guid && data.created.valid() && written.valid() &&

@@ -115,9 +115,7 @@ SourceWriter& WriterTable::add(ServedGroup& group, const discovery::EndpointData
         sources_.on_stayed(writer.persistence_guid.value_or(writer.guid));
     SourceWriter& added = sources_.add_writer(
         group, writer, sources_.location_of(writer, participant_.spdp()), now.mono);
-    if (!added.location.is_on_this_machine() && writer.created.valid() &&
-        now.wall - to_wall_time(writer.created) > Timing::unreachable)
-        sources_.on_late_discovery(now.mono);
+    if (added.is_found_late(now.wall)) sources_.on_late_discovery(now.mono);
     sets_.add_writer(writer);
     // The writer may already be sending to the reader of another group, or of an earlier run.
     if (group.state == ServedGroup::State::opening &&

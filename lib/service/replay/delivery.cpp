@@ -28,23 +28,6 @@ constexpr std::string_view other_type =
 constexpr std::string_view cure_of_other_type =
     "publish the topic again with the subscriber's version of the message type";
 
-// Only a discovered reader gets a sibling's samples in order with those of other groups, and ahead
-// of a live writer's.
-bool may_have_overheard_older(const ReaderScope& scope, const Siblings& readers) {
-    const LateReader& reader = scope.reader;
-    if (!reader.needs_repeats() || !scope.decider().has_windows() ||
-        !was_created_in_round(reader, readers))
-        return false;
-    const std::vector<const ServedGroup*> groups = scope.competing_groups();
-    const auto has_live_author = [](const ServedGroup* group) {
-        return std::ranges::any_of(group->writers, [&](const auto& entry) {
-            return group->authors.contains(entry.second.source);
-        });
-    };
-    return (groups.size() > 1 && was_undiscovered_in_round(reader, readers)) ||
-           std::ranges::any_of(groups, has_live_author);
-}
-
 }  // namespace
 
 void Delivery::enter(LateReader& reader, State state, std::string_view reason) {
@@ -161,8 +144,6 @@ void Delivery::add_reader(LateReader added, Now now) {
         reader.siblings_until = std::max(reader.siblings_until, sibling->siblings_until);
     if (known == nullptr && may_have_overheard_history(reader, readers_))
         reader.settling.on_history_overheard();
-    reader.may_have_overheard =
-        known == nullptr && may_have_overheard_older(scope(reader, now.mono), readers_);
     // Sibling readers may have begun before this one was discovered.
     if (reader.shares_position() && all_ask_for_history(readers_))
         actions_.emplace_back(action::ExpectSingleReader{});
@@ -178,6 +159,23 @@ void Delivery::add_reader(LateReader added, Now now) {
     reader.ticket = context_.next_ticket();
     actions_.emplace_back(store::ListSamples{
         reader.ticket, group_.handle, store::max_arrival, store::max_arrival, 0});
+}
+
+// Only a discovered reader gets a sibling's samples in order with those of other groups, and ahead
+// of a live writer's.
+bool Delivery::may_have_overheard_older(const Guid& guid, MonoTime now) const {
+    const LateReader& reader = readers_.at(guid);
+    if (reader.state != State::waiting || reader.was_served_before() || !reader.needs_repeats() ||
+        !decider_for(group_, reader).has_windows() || !was_created_in_round(reader, readers_))
+        return false;
+    const std::vector<const ServedGroup*> groups = scope(reader, now).competing_groups();
+    const auto has_live_author = [](const ServedGroup* group) {
+        return std::ranges::any_of(group->writers, [&](const auto& entry) {
+            return group->authors.contains(entry.second.source);
+        });
+    };
+    return (groups.size() > 1 && was_undiscovered_in_round(reader, readers_)) ||
+           std::ranges::any_of(groups, has_live_author);
 }
 
 void Delivery::decide_again(LateReader& reader, std::string_view reason, MonoTime now) {

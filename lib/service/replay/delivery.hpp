@@ -32,6 +32,8 @@ class Delivery {
 
     // --- readers
     void add_reader(LateReader added, Now now);
+    // Whether the reader that was just added may have got a sibling's values before its discovery.
+    [[nodiscard]] bool may_have_overheard_older(const Guid& guid, MonoTime now) const;
     void remove_reader(const Guid& reader);
     void update_reader(const LateReader& announced, MonoTime now);
     // The reader's participant has acknowledged the writer's announcement, or with `has_matched`
@@ -90,8 +92,9 @@ class Delivery {
                                              Arrival arrival);
     void on_read(const Guid& reader, std::size_t superseded, MonoTime now);
 
-    // Returns when step() is due without an event.
-    [[nodiscard]] MonoTime step(Now now);
+    // Returns when step() is due without an event. `is_postponed`: a resend could not be sent yet,
+    // and so is not recorded as sent; see PayloadFetcher::postpones_resend().
+    [[nodiscard]] MonoTime step(Now now, bool is_postponed = false);
     // To be carried out in order, after any of the calls above.
     [[nodiscard]] std::vector<DeliveryAction> take_actions();
 
@@ -155,6 +158,9 @@ class Delivery {
                                          const Circumstances& known,
                                          MonoTime now);
     [[nodiscard]] MonoTime start_ready(Now now);
+    [[nodiscard]] bool must_follow(const LateReader& reader,
+                                   const LateReader& sibling,
+                                   MonoTime now) const;
     void note_sibling_gaps(LateReader& reader, MonoTime now) const;
     void start_deciding(LateReader& reader, Now now);
     void continue_search(Now now);

@@ -110,7 +110,7 @@ Arrival unjudged_newer_after(const LateReader& reader) {
 
 }  // namespace
 
-MonoTime Delivery::step(Now now) {
+MonoTime Delivery::step(Now now, bool is_postponed) {
     MonoTime due = MonoTime::max();
     for (auto& [guid, reader] : readers_) {
         reader.settling.step(scope(reader, now.mono));
@@ -120,7 +120,7 @@ MonoTime Delivery::step(Now now) {
         if (reader.state == State::done && reader.wants_history()) reopen(reader, now.mono);
     }
     if (ticket_ == 0) due = std::min(due, start_ready(now));
-    if (ticket_ == 0 && !would_reach_sibling(readers_)) give_numbers();
+    if (ticket_ == 0 && !is_postponed && !would_reach_sibling(readers_)) give_numbers();
     for (const auto& [guid, reader] : readers_)
         due = std::min(due, reader.settling.next_deadline(context_.timing()));
     return due;
@@ -352,29 +352,37 @@ MonoTime Delivery::start_ready(Now now) {
     return search_ ? due : now.mono;
 }
 
-// The round must not overwrite what a sibling may have, and the store lacks. A first round waits
-// until that sibling is out of its reach. Any other round is judged with the sibling's gaps.
+// A sibling in a round of its own may take seconds, so the reader waits only to avoid harm.
+bool Delivery::must_follow(const LateReader& reader,
+                           const LateReader& sibling,
+                           MonoTime now) const {
+    if (!can_follow(reader, sibling, readers_, facts_.replay_writer(group_))) return false;
+    if (sibling.state == State::done) return true;
+    const auto is_at_risk = [&](const LateReader& one) {
+        return may_have_unstored(scope(one, now));
+    };
+    if (is_at_risk(sibling)) return is_older_sibling(sibling, reader) || !is_at_risk(reader);
+    // The sibling would need a repeat after the reader's older values, and that reaches all.
+    return sibling.rule.drops_older() && !reader.rule.drops_older() &&
+           std::ranges::any_of(readers_, is_at_risk, &Siblings::value_type::second);
+}
+
+// The round must not overwrite what a sibling may have, and the store lacks. So it waits until that
+// sibling is out of its reach, or else is judged with the sibling's gaps.
 void Delivery::note_sibling_gaps(LateReader& reader, MonoTime now) const {
     LateReader::Request& request = reader.request;
     request.missed_at_siblings.clear();
     request.follows.clear();
     const rtps::ReplayWriter& writer = facts_.replay_writer(group_);
     for (const auto& [guid, sibling] : readers_) {
-        const bool is_older = is_older_sibling(sibling, reader);
-        // A sibling in a round may take seconds, so it is awaited only if it is at
-        // risk.
-        const auto is_at_risk = [&, &other = sibling] {
-            return may_have_unstored(scope(other, now)) &&
-                   (is_older || !may_have_unstored(scope(reader, now)));
-        };
-        if (can_follow(reader, sibling, readers_, writer) &&
-            (sibling.state == State::done || is_at_risk())) {
+        if (must_follow(reader, sibling, now)) {
             request.follows.push_back(guid);
             continue;
         }
         if (!is_reached(sibling, reader, writer) || sibling.rule.kind == OrderingRule::Kind::log)
             continue;
-        request.reaches_older_sibling = request.reaches_older_sibling || is_older;
+        request.reaches_older_sibling =
+            request.reaches_older_sibling || is_older_sibling(sibling, reader);
         std::ranges::copy(missed_values(scope(sibling, now)),
                           std::back_inserter(request.missed_at_siblings));
         add_unheard_of(scope(sibling, now), request);

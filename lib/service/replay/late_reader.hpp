@@ -64,10 +64,9 @@ struct LateReader {
     std::optional<RequestProgress> asked;     // the last request for the whole history
     Entry entry{Entry::late};
     MonoTime appeared{};
-    MonoTime created{};              // by the timestamp of its announcement
-    bool has_known_age{false};       // otherwise `created` is a guess
-    bool may_have_overheard{false};  // a sibling's values, before the daemon knew the reader
-    MonoTime present_since{};        // from when it may have received the samples of live writers
+    MonoTime created{};         // by the timestamp of its announcement
+    bool has_known_age{false};  // otherwise `created` is a guess
+    MonoTime present_since{};   // from when it may have received the samples of live writers
     Duration lease{infinite_duration};  // of its participant
     bool precedes_daemon{false};        // it may have been there before the daemon started
     // The daemon's start, if the reader was created earlier. Else min().

@@ -18,7 +18,8 @@ bool is_lost_beside(const LostWriters::Entry& entry,
 void LostWriters::on_removed(const EndedWriter& ended, MonoTime now) {
     if (ended.location.is_on_this_machine()) return;
     for (Entry& entry : entries_) {
-        if (entry.witness == ended.writer) entry.link_returned = entry.witness_found;
+        if (const auto witness = entry.witnesses.extract(ended.writer))
+            entry.link_returned = std::max(entry.link_returned, witness.mapped());
     }
     if (ended.has_exited) return;
     if (entries_.size() == most_writers) entries_.pop_front();
@@ -35,9 +36,8 @@ void LostWriters::on_found(const SourceWriter& writer, MonoTime unheard_since, M
     // After a reboot with a clock that is behind, a new writer looks the same. So its first values
     // are held back only once it has ended.
     for (Entry& entry : entries_) {
-        if (!is_lost_beside(entry, writer, unheard_since, now)) continue;
-        entry.witness = writer.data.guid;
-        entry.witness_found = now;
+        if (is_lost_beside(entry, writer, unheard_since, now))
+            entry.witnesses[writer.data.guid] = now;
     }
 }
 

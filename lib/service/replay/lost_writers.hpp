@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <deque>
+#include <map>
 
 namespace durability::service {
 
@@ -19,9 +20,8 @@ class LostWriters {
         MonoTime last_heard;
         MonoTime lost;
         MonoTime link_returned{MonoTime::min()};  // min(): no outage is known to explain the loss
-        // A new writer that seems to come from that outage, and when it was found.
-        Guid witness{};
-        MonoTime witness_found{};
+        // The new live writers that seem to come from that outage, and when each was found.
+        std::map<Guid, MonoTime> witnesses{};
     };
 
     // Discovery has lost the writer.

@@ -75,7 +75,10 @@ Reception reception_of(Arrival arrival,
                        const LateReader& receiver,
                        const ServedGroup& group) {
     const bool has_begun = receiver.state >= LateReader::State::sending;
-    if (&receiver == &sender || (has_begun && receiver.decision.spans.contains(arrival))) return {};
+    // The sender does not wait for the other groups of a reader that follows it.
+    const bool is_own =
+        has_begun && receiver.decision.spans.contains(arrival) && !follows(receiver, sender);
+    if (&receiver == &sender || is_own) return {};
     // After a history, other groups wait until such a reader has its GAP; see last_in_order().
     const bool is_ordered = receiver.state == LateReader::State::done && is_history(group);
     return {.is_uncertain = has_begun, .is_buffered = !is_ordered};
@@ -231,6 +234,21 @@ HistoryOrder::Rank PayloadFetcher::last_in_order(const Delivery& delivery,
         }
     }
     return last;
+}
+
+bool PayloadFetcher::postpones_resend(const Delivery& delivery) const {
+    using State = LateReader::State;
+    const auto decides_later = [&](const DeliveryTable::Match& match) {
+        const Delivery& other = *deliveries_.find(match.key);
+        const LateReader& reader = other.readers().at(match.reader);
+        return (is_history(other.group()) || is_history(delivery.group())) &&
+               reader.state == State::waiting && is_about_to_send(reader);
+    };
+    return std::ranges::any_of(delivery.readers(), [&](const auto& entry) {
+        const LateReader& reader = entry.second;
+        return reader.state == State::decided && reader.request.is_resend_only &&
+               std::ranges::any_of(deliveries_.of_reader(entry.first), decides_later);
+    });
 }
 
 void PayloadFetcher::sort(Wanted wanted) {

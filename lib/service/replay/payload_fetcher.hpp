@@ -34,6 +34,9 @@ class PayloadFetcher {
     void cancel(EntityId writer, const Guid& reader);
     // On a tf_static topic, FrameTable must have the sample's frames already.
     void on_live(const LiveSample& live, MonoTime now);
+    // Whether a decided resend must wait for the decision of another group. If it were recorded
+    // meanwhile, the daemon's next run would repeat values to correct what was never sent.
+    [[nodiscard]] bool postpones_resend(const Delivery& delivery) const;
     [[nodiscard]] MonoTime next_deadline() const {
         return participant_.may_want_payloads() || !ready_.empty() ? rate_.ready_at()
                                                                    : MonoTime::max();

@@ -127,13 +127,10 @@ void Replay::carry_out(Delivery& delivery, DeliveryAction& action, Now now) {
 
 // Since when the writer has existed unheard. max(): it is new, or on this machine.
 MonoTime Replay::unheard_since(const SourceWriter& writer, Now now) const {
-    if (writer.location.is_on_this_machine() || !writer.data.created.valid())
-        return MonoTime::max();
-    const Duration age = now.wall - to_wall_time(writer.data.created);
-    if (age <= Timing::unreachable) return MonoTime::max();
+    if (!writer.is_found_late(now.wall)) return MonoTime::max();
     // The outage may have begun before the writer's creation.
     const std::string& host = writer.location.host;
-    const MonoTime created = now.mono - age;
+    const MonoTime created = now.mono - (now.wall - to_wall_time(writer.data.created));
     return reachability_.was_cut_off(host, created, created) ? reachability_.left(host) : created;
 }
 
@@ -396,7 +393,10 @@ void Replay::tick(Now now) {
     hide_idle(now);
     for (const DeliveryKey& key : deliveries_.take_due(now.mono)) {
         Delivery& delivery = *deliveries_.find(key);
-        deliveries_.schedule(delivery, delivery.step(now));
+        const bool is_postponed = fetcher_.postpones_resend(delivery);
+        const MonoTime retry =
+            is_postponed ? after(now.mono, Timing::probe_answer) : MonoTime::max();
+        deliveries_.schedule(delivery, std::min(retry, delivery.step(now, is_postponed)));
         for (DeliveryAction& action : delivery.take_actions())
             carry_out(delivery, action, now);
     }

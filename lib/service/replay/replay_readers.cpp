@@ -151,9 +151,9 @@ void Replay::match(const discovery::EndpointData& reader, const ServedGroup* ope
         traits.only_nacks = reader.disable_positive_acks;
         participant_.match_reader(key.writer, reader, traits);
         deliveries_.add(key, *group, std::move(late), now);
-        settle(*deliveries_.find(key), now);
-        has_overheard =
-            has_overheard || deliveries_.find(key)->readers().at(reader.guid).may_have_overheard;
+        Delivery& delivery = *deliveries_.find(key);
+        has_overheard = has_overheard || delivery.may_have_overheard_older(reader.guid, now.mono);
+        settle(delivery, now);
     }
     if (has_overheard) note_overheard_values(reader.guid);
 }

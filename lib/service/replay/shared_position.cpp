@@ -9,10 +9,6 @@ bool was_served_since(const LateReader& sibling, MonoTime time) {
     return sibling.state == LateReader::State::sending || sibling.delivered > time;
 }
 
-bool follows(const LateReader& reader, const LateReader& sibling) {
-    return std::ranges::count(reader.request.follows, sibling.data.guid) != 0;
-}
-
 }  // namespace
 
 bool all_ask_for_history(const Siblings& readers) {
@@ -117,6 +113,10 @@ bool is_reached(const LateReader& sibling,
 bool is_older_sibling(const LateReader& sibling, const LateReader& reader) {
     return after(sibling.appeared, Timing::endpoint_discovery) < reader.appeared ||
            (sibling.has_had_round() && !reader.has_had_round());
+}
+
+bool follows(const LateReader& reader, const LateReader& sibling) {
+    return std::ranges::count(reader.request.follows, sibling.data.guid) != 0;
 }
 
 // Only a reader that is catching up has a position of its own. The sibling must acknowledge, and

@@ -45,7 +45,8 @@ using Siblings = std::map<Guid, LateReader>;  // the readers of one delivery
                               const LateReader& reader,
                               const rtps::ReplayWriter& writer);
 [[nodiscard]] bool is_older_sibling(const LateReader& sibling, const LateReader& reader);
-// Whether the reader's first round can wait until the sibling has caught up, and so not reach it.
+// Whether the reader's first round waits until the sibling has caught up, and so does not reach it.
+[[nodiscard]] bool follows(const LateReader& reader, const LateReader& sibling);
 [[nodiscard]] bool can_follow(const LateReader& reader,
                               const LateReader& sibling,
                               const Siblings& readers,

@@ -551,6 +551,16 @@ class DayRules {
                published(newer) - published(older) <= clock_error;
     }
 
+    // Whether the daemon has gone down before the subscriber's acknowledgement could reach it.
+    [[nodiscard]] bool is_unacknowledged(const Reception& first) const {
+        const Period round_trip{first.at - plan_.link_delay,
+                                first.at + plan_.link_delay + time_in_flight};
+        return first.daemon &&
+               std::ranges::any_of(timeline_.daemon_down[*first.daemon], [&](const Period& down) {
+                   return round_trip.contains({down.from, down.from});
+               });
+    }
+
     // Whether a frame of the daemon's message was published anew while that message crossed the
     // link. The daemon then withdraws the message, and sends its other frames again.
     [[nodiscard]] bool is_recalled(const Reception& first) const {
@@ -585,7 +595,7 @@ class DayRules {
                     !met_unobserved(subscriber, publisher) &&
                     !met_after_unseen_outage(subscriber, publisher) &&
                     !is_unclassified(subscriber, publisher.life.to) &&
-                    !is_recalled(received[other]))
+                    !is_recalled(received[other]) && !is_unacknowledged(received[other]))
                     return Fault::duplicate;
                 fault = Fault::resent;
             }
