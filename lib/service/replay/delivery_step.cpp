@@ -73,29 +73,10 @@ bool waits_for_first_rounds(const LateReader* reader) {
            reader->settling.round_doubts().order.sent.empty();
 }
 
-// Adds the writers that may have given the sibling values which the daemon has not heard of.
-void add_unheard_of(const ReaderScope& around, LateReader::Request& request) {
-    const LateReader& sibling = around.reader;
-    MonoTime& link_returned = request.unheard_at_siblings;
-    link_returned = std::max(link_returned, sibling.settling.unheard().link_returned());
-    if (!sibling.settling.has_record()) return;
-    for (const ServedGroup* group : around.competing_groups()) {
-        for (const Guid& source : group->authors) {
-            const WriterState state = around.facts.writer_state(*group, source, sibling);
-            if (state.ended_unseen) request.unseen_ends_at_siblings[source] = *state.ended_unseen;
-            if (state.was_beside_reader && sibling.was_cut_off)
-                link_returned = std::max(link_returned, sibling.appeared);
-        }
-    }
-}
-
 // Whether the reader may have a value that the store lacks.
 bool may_have_unstored(const ReaderScope& around) {
     if (around.reader.rule.kind == OrderingRule::Kind::log) return false;
-    LateReader::Request gaps;
-    add_unheard_of(around, gaps);
-    return gaps.unheard_at_siblings != MonoTime::min() || !gaps.unseen_ends_at_siblings.empty() ||
-           !missed_values(around).empty();
+    return !unheard_writers_of(around).empty() || !missed_values(around).empty();
 }
 
 // The later arrivals may be newer than what the reader is sent, although no verdict has shown that.
@@ -352,18 +333,19 @@ MonoTime Delivery::start_ready(Now now) {
     return search_ ? due : now.mono;
 }
 
-// A sibling in a round of its own may take seconds, so the reader waits only to avoid harm.
+// A sibling in its first round may take seconds, so the reader waits for that only to avoid harm.
 bool Delivery::must_follow(const LateReader& reader,
                            const LateReader& sibling,
                            MonoTime now) const {
     if (!can_follow(reader, sibling, readers_, facts_.replay_writer(group_))) return false;
-    if (sibling.state == State::done) return true;
+    if (sibling.state == State::done || sibling.request.is_resend_only) return true;
     const auto is_at_risk = [&](const LateReader& one) {
         return may_have_unstored(scope(one, now));
     };
     if (is_at_risk(sibling)) return is_older_sibling(sibling, reader) || !is_at_risk(reader);
     // The sibling would need a repeat after the reader's older values, and that reaches all.
     return sibling.rule.drops_older() && !reader.rule.drops_older() &&
+           !is_older_sibling(reader, sibling) &&
            std::ranges::any_of(readers_, is_at_risk, &Siblings::value_type::second);
 }
 
@@ -385,7 +367,7 @@ void Delivery::note_sibling_gaps(LateReader& reader, MonoTime now) const {
             request.reaches_older_sibling || is_older_sibling(sibling, reader);
         std::ranges::copy(missed_values(scope(sibling, now)),
                           std::back_inserter(request.missed_at_siblings));
-        add_unheard_of(scope(sibling, now), request);
+        request.unheard_at_siblings.add(unheard_writers_of(scope(sibling, now)));
     }
 }
 

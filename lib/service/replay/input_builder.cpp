@@ -57,16 +57,15 @@ void add_unheard(const ReaderScope& scope, WallTime now, RoundInput& input) {
     if (has_frames(scope.group) || discovery::ignores_older_values(reader.data) ||
         !(is_keep_last || reader.rule.drops_older() || only_repeats) || supplements_log(scope))
         return;
-    std::map<Guid, MonoTime> ends = unheard_ends(scope);
-    ends.insert(reader.request.unseen_ends_at_siblings.begin(),
-                reader.request.unseen_ends_at_siblings.end());
+    Unheard unheard{unheard_ends(scope), reader.settling.unheard().link_returned()};
+    const Unheard& at_siblings = reader.request.unheard_at_siblings;
+    unheard.add(at_siblings);
+    auto& [ends, link_returned] = unheard;
     std::optional<MonoTime> until;
     for (const auto& [writer, end] : ends)
         until = std::max(until, std::optional(end));
-    MonoTime link_returned =
-        std::max(reader.settling.unheard().link_returned(), reader.request.unheard_at_siblings);
     bool was_cut_off = reader.settling.unheard().has_cut_off_writer() ||
-                       reader.request.unheard_at_siblings != MonoTime::min();
+                       at_siblings.link_returned != MonoTime::min();
     for (const auto& [source, state] : input.writers) {
         if (!reader.settling.has_record()) break;
         until = std::max(until, state.ended_unseen);
@@ -86,8 +85,7 @@ void add_unheard(const ReaderScope& scope, WallTime now, RoundInput& input) {
     input.reader.left_at = reader.request.left_at;
     input.reader.has_had_round =
         reader.entry == LateReader::Entry::stayed && !reader.request.was_never_served;
-    input.gaps.concerns_sibling = reader.request.unheard_at_siblings != MonoTime::min() ||
-                                  !reader.request.unseen_ends_at_siblings.empty();
+    input.gaps.concerns_sibling = !at_siblings.empty();
     // A first history would also reach the older sibling.
     input.gaps.was_matched = reader.settling.unheard().has_writer_of_last_run() ||
                              (reader.request.reaches_older_sibling && input.gaps.concerns_sibling);
@@ -247,6 +245,20 @@ void add_request(const ReaderScope& scope, RoundInput& input) {
 }
 
 }  // namespace
+
+Unheard unheard_writers_of(const ReaderScope& scope) {
+    const LateReader& reader = scope.reader;
+    Unheard unheard{unheard_ends(scope), reader.settling.unheard().link_returned()};
+    if (!reader.settling.has_record()) return unheard;
+    for (const ServedGroup* group : scope.competing_groups()) {
+        for (const Guid& source : group->authors) {
+            const WriterState state = scope.facts.writer_state(*group, source, reader);
+            if (state.ended_unseen) unheard.add({{{source, *state.ended_unseen}}});
+            if (state.was_beside_reader && reader.was_cut_off) unheard.add({{}, reader.appeared});
+        }
+    }
+    return unheard;
+}
 
 RoundInput build_round_input(const ReaderScope& scope,
                              const Covered& progress,

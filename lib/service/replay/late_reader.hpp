@@ -47,8 +47,7 @@ struct LateReader {
         bool spares_sibling{false};  // so only the newest values are resent
         bool repeats_at_once{false};
         std::vector<OrderedValue> missed_at_siblings{};  // StoreGaps::missed; see is_reached()
-        MonoTime unheard_at_siblings{MonoTime::min()};   // their UnheardWriters::link_returned()
-        std::map<Guid, MonoTime> unseen_ends_at_siblings{};  // their WriterState::ended_unseen
+        Unheard unheard_at_siblings{};
         std::vector<Guid> follows{};  // the siblings that are not reached, see can_follow()
         Arrival left_at{store::max_arrival};
         bool reaches_older_sibling{false};  // which may have newer values from their writers

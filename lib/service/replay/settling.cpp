@@ -579,6 +579,7 @@ void Settling::on_sent(const LateReader& sender,
             (order.has_overheard &&
              input.writer(last->second.id.writer).group != input.writer(value.id.writer).group);
         if (is_older || !is_uncertain) last->second = value;
+        order.is_pessimistic = order.is_pessimistic || last->second.arrival != value.arrival;
     } else if (order.sent.size() < Reordering::most_sent) {
         order.sent.emplace(series, value);
     } else {

@@ -15,6 +15,21 @@
 
 namespace durability::service {
 
+// What may have given a reader such values, as far as a round is concerned.
+struct Unheard {
+    std::map<Guid, MonoTime> ends{};  // by writer or source, the latest time of such a value
+    MonoTime link_returned{MonoTime::min()};  // after an outage with a writer beside the reader
+
+    [[nodiscard]] bool empty() const { return ends.empty() && link_returned == MonoTime::min(); }
+    void add(const Unheard& other) {
+        for (const auto& [writer, end] : other.ends) {
+            MonoTime& known = ends.try_emplace(writer, end).first->second;
+            known = std::max(known, end);
+        }
+        link_returned = std::max(link_returned, other.link_returned);
+    }
+};
+
 class UnheardWriters {
   public:
     // The writer was cut off if the reader's next answer ends an outage. `exited`: when the daemon

@@ -57,6 +57,8 @@ struct Reordering {
     // The reader may have buffered some of `sent`, which were for a sibling, and deliver them after
     // the later values of other groups.
     bool has_overheard{false};
+    // An entry of `sent` has not given way to a newer value, which has probably come last.
+    bool is_pessimistic{false};
     // Set by a late ACKNACK: the reader had the values of `sent` before any later sample arrived.
     Arrival sent_through{store::max_arrival};
     // Sources whose own history may have arrived after the newer values of others.

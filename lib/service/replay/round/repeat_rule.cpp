@@ -30,7 +30,8 @@ class RepeatCheck {
         const bool risks_unheard = may_overwrite_unheard(sample_, round_);
         if (!risks_missed && !risks_unheard && follows_other_group()) return true;
         if (daemon_sent_older())
-            return (sample_.arrival <= order_.sent_through && !was_replaced_in_outage()) ||
+            return (sample_.arrival <= order_.sent_through && !was_replaced_in_outage() &&
+                    !order_.is_pessimistic) ||
                    !(risks_missed || risks_unheard);
         const bool may_risk_missed = risks_missed || has_disputed_miss();
         if (daemon_may_have_sent_older()) {
@@ -55,7 +56,7 @@ class RepeatCheck {
     // For a sample that needs_repeat() has declined.
     [[nodiscard]] bool is_withheld() const {
         if (!is_exposed()) return false;
-        return (was_replaced_in_outage() && daemon_sent_older()) ||
+        return ((was_replaced_in_outage() || order_.is_pessimistic) && daemon_sent_older()) ||
                ((is_in_interrupted_check() || order_.is_overtaken(sample_)) &&
                 daemon_may_have_sent_older()) ||
                (may_overwrite_unheard(sample_, round_) && writers_may_have_sent_older());
@@ -248,7 +249,8 @@ bool needs_repeat(const store::ListedSample& sample, const Round& round) {
 bool is_repeat_withheld(const store::ListedSample& sample, const Round& round) {
     const Reordering& order = round.input().reader.doubts.order;
     return sample.instance != 0 &&
-           (order.unknown_after < sample.arrival || !order.competing.empty()) &&
+           (order.unknown_after < sample.arrival || !order.competing.empty() ||
+            order.is_pessimistic) &&
            RepeatCheck(sample, round).is_withheld();
 }
 
