@@ -116,7 +116,9 @@ class ReplayReader {
         has_lost_position_ = wanted.base < acked_ && wanted.num_bits == 0;
         if (wanted.base >= acked_) is_position_in_doubt_ = false;
     }
-    [[nodiscard]] bool is_catching_up() const { return !complete() || has_lost_position_ || is_position_in_doubt_; }
+    [[nodiscard]] bool is_catching_up() const {
+        return !complete() || has_lost_position_ || is_position_in_doubt_;
+    }
     // Of the open numbers `owned` are the reader's; the others are irrelevant to it.
     void close(const std::vector<SequenceRange>& owned, MonoTime now);
     // Samples of the instance that `is_replaced` holds for, by their source timestamps, are not

@@ -162,16 +162,18 @@ void ReplayWriter::prepare(std::vector<ReplayShare> shares, const HistoryOrder& 
         const auto [process, target] = find(share.reader);
         if (is_single_use(share, *target)) continue;
         process->prepared[share.reader].owned =
-            process->numbers.assign(order.sorted(share.owed), std::max(used, target->share().high())).owned;
+            process->numbers
+                .assign(order.sorted(share.owed), std::max(used, target->share().high()))
+                .owned;
     }
     for (const ReplayShare& share : shares)
         prepare_rest(find(share.reader), share, order, used);
 }
 
 void ReplayWriter::prepare_rest(const Place& place,
-                           const ReplayShare& share,
-                           const HistoryOrder& order,
-                           SequenceNumber used) {
+                                const ReplayShare& share,
+                                const HistoryOrder& order,
+                                SequenceNumber used) {
     const auto [process, target] = place;
     Process::Prepared& prepared = process->prepared[share.reader];
     const SequenceNumber first_fresh = next(process->numbers.last());
@@ -205,9 +207,13 @@ void ReplayWriter::begin(const Guid& reader, MonoTime now, bool singly) {
 }
 
 // A sibling may have matched the writer anew without the daemon's knowledge, so it is asked again.
-void ReplayWriter::follow(Process& process, const Guid& reader, std::vector<Guid> siblings, MonoTime now) {
+void ReplayWriter::follow(Process& process,
+                          const Guid& reader,
+                          std::vector<Guid> siblings,
+                          MonoTime now) {
     for (const Guid& guid : siblings) {
-        if (ReplayReader* const sibling = find(guid).reader) sibling->confirm_position(process.numbers.last(), now);
+        if (ReplayReader* const sibling = find(guid).reader)
+            sibling->confirm_position(process.numbers.last(), now);
     }
     process.follows[reader] = {std::move(siblings), after(now, turn_patience)};
 }
@@ -304,7 +310,8 @@ void ReplayWriter::guard(Process& process, ReplayReader& target, MonoTime now) {
 
 bool ReplayWriter::others_confirmed(const Process& process, const Process::Barrier& barrier) const {
     return std::ranges::all_of(process.readers, [&](const auto& other) {
-        if (!other->begun() || !other->traits().reliable || process.follows.contains(other->guid())) return true;
+        if (!other->begun() || !other->traits().reliable || process.follows.contains(other->guid()))
+            return true;
         // Those that own numbers of the range wait with the first of them.
         // So do those to which they may still come.
         return other->share().high() < barrier.from || other->acked() > barrier.to ||
@@ -317,7 +324,9 @@ bool ReplayWriter::lift_barriers(Process& process, MonoTime now) {
     std::size_t lifted = std::erase_if(process.barriers, [&](const Process::Barrier& barrier) {
         return now >= barrier.give_up || others_confirmed(process, barrier);
     });
-    lifted += std::erase_if(process.follows, [&](const auto& one) { return now >= one.second.give_up || have_caught_up(one.second.after); });
+    lifted += std::erase_if(process.follows, [&](const auto& one) {
+        return now >= one.second.give_up || have_caught_up(one.second.after);
+    });
     return lifted > 0;
 }
 

@@ -18,7 +18,6 @@
 #include <deque>
 #include <functional>
 #include <map>
-#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -53,7 +52,8 @@ struct ReplayShare {
     std::vector<ArrivalRange> reserved{};
     // The reader may have had a sample of `owed` under its old number, and must take it again.
     bool needs_new_numbers{false};
-    // Readers of the process that must not overhear this share. It is sent once they have caught up.
+    // Readers of the process that must not overhear this share. It is sent once they have caught
+    // up.
     std::vector<Guid> follows{};
 };
 
@@ -195,9 +195,9 @@ class ReplayWriter {
     [[nodiscard]] Process& process_of(const GuidPrefix& name);
     // Numbers the open tail, and a single-use share. The share gets no number up to `used`.
     void prepare_rest(const Place& place,
-                 const ReplayShare& share,
-                 const HistoryOrder& order,
-                 SequenceNumber used);
+                      const ReplayShare& share,
+                      const HistoryOrder& order,
+                      SequenceNumber used);
     [[nodiscard]] ReplayContext context(Process& process, const ReplayReader& reader);
     // The first number that the reader must not get yet. max_sequence_number: none.
     [[nodiscard]] static SequenceNumber barrier_of(const Process& process,

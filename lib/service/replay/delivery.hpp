@@ -164,6 +164,7 @@ class Delivery {
     void note_sibling_gaps(LateReader& reader, MonoTime now) const;
     void start_deciding(LateReader& reader, Now now);
     void continue_search(Now now);
+    void report_risks(const LateReader& reader, Now now);
     void end_deciding(LateReader& reader, Now now);
     void share_with_siblings(const LateReader& reader);
     void give_numbers();

@@ -37,7 +37,7 @@ bool repeats_before_outage(const LateReader& reader) {
            });
 }
 
-// In its first rounds, a reader may also get them from another group of the topic.
+// In its first round, a reader may get older values from another group of the topic too.
 bool may_get_older_values(const ReaderScope& scope) {
     const LateReader& reader = scope.reader;
     const auto sends_older = [&](const ServedGroup* group) {
@@ -338,7 +338,11 @@ bool Delivery::must_follow(const LateReader& reader,
                            const LateReader& sibling,
                            MonoTime now) const {
     if (!can_follow(reader, sibling, readers_, facts_.replay_writer(group_))) return false;
-    if (sibling.state == State::done || sibling.request.is_resend_only) return true;
+    if (sibling.state == State::done || sibling.request.is_resend_only) {
+        // A hidden replay writer has not begun with the sibling.
+        const auto status = facts_.replay_writer(group_).status(sibling.data.guid);
+        return status && status->begun;
+    }
     const auto is_at_risk = [&](const LateReader& one) {
         return may_have_unstored(scope(one, now));
     };
@@ -418,6 +422,25 @@ void Delivery::continue_search(Now now) {
         end_deciding(*reader, now);
 }
 
+void Delivery::report_risks(const LateReader& reader, Now now) {
+    const Decision& decision = reader.decision;
+    // Crash cover withholds a possible command for the same doubt.
+    const bool is_exposed = decision.has_history ||
+                            (group_.policy.is_cover() && decision.count(Verdict::unrecorded) > 0);
+    if (decision.unverified && reader.rule.kind != OrderingRule::Kind::log) {
+        report_unverified(reader,
+                          decision.unverified,
+                          "a reader may have had a newer value that the daemon has missed",
+                          now);
+    } else if (is_exposed && wants_newest(group_, reader) &&
+               facts_.expects_writers(reader, reader.waiting_since - Timing::unreachable)) {
+        report_unverified(reader,
+                          {},
+                          "a new node that has not announced its writers may have a newer value",
+                          now);
+    }
+}
+
 void Delivery::end_deciding(LateReader& reader, Now now) {
     Decision& decision = reader.decision;
     reader.has_decided = true;
@@ -440,21 +463,7 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
     const bool is_large = decision.promised_octets > small_history;
     for (const auto& [source, arrivals] : decision.promised)
         reader.settling.rely_on(scope(reader, now.mono), source, arrivals.first(), is_large);
-    // Crash cover withholds a possible command for the same doubt.
-    const bool is_exposed = decision.has_history ||
-                            (group_.policy.is_cover() && decision.count(Verdict::unrecorded) > 0);
-    if (decision.unverified && reader.rule.kind != OrderingRule::Kind::log) {
-        report_unverified(reader,
-                          decision.unverified,
-                          "a reader may have had a newer value that the daemon has missed",
-                          now);
-    } else if (is_exposed && wants_newest(group_, reader) &&
-               facts_.expects_writers(reader, reader.waiting_since - Timing::unreachable)) {
-        report_unverified(reader,
-                          {},
-                          "a new node that has not announced its writers may have a newer value",
-                          now);
-    }
+    report_risks(reader, now);
     reader.round.end_search();
     count_resent(reader, decision.resent);
     if (decision.resent > 0 && reader.resend_reason.empty())

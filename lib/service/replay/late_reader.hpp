@@ -48,7 +48,7 @@ struct LateReader {
         bool repeats_at_once{false};
         std::vector<OrderedValue> missed_at_siblings{};  // StoreGaps::missed; see is_reached()
         Unheard unheard_at_siblings{};
-        std::vector<Guid> follows{};  // the siblings that are not reached, see can_follow()
+        std::vector<Guid> follows{};  // the siblings that are not reached, see follows()
         Arrival left_at{store::max_arrival};
         bool reaches_older_sibling{false};  // which may have newer values from their writers
         bool has_crossed{false};       // a live value has replaced a sample that may be on its way

@@ -126,8 +126,8 @@ bool can_follow(const LateReader& reader,
                 const Siblings& readers,
                 const rtps::ReplayWriter& writer) {
     if (&sibling == &reader || !reader.shares_position() || reader.request.is_resend_only ||
-        !reader.asks_for_history() || !sibling.wants_history() || sibling.types_may_differ ||
-        sibling.data.qos.reliability != ReliabilityKind::reliable)
+        !reader.asks_for_history() || !sibling.wants_history() || !sibling.knows_us ||
+        sibling.types_may_differ || sibling.data.qos.reliability != ReliabilityKind::reliable)
         return false;
     const auto is_awaited = [&](const auto& entry) {
         return entry.second.state != LateReader::State::done && follows(sibling, entry.second);
