@@ -31,9 +31,11 @@ class IncarnationCheck {
     [[nodiscard]] bool is_new(const rtps::ReceivedSample& sample) {
         if (sample.irrelevant || !sample.source_timestamp.valid()) return false;
         const WallTime written = to_wall_time(sample.source_timestamp);
+        if (is_exact_ && follows_retained(sample.number, written)) return true;
         // One stored sample that comes again proves the database. Later ones may have lost to a
         // stronger writer, and so be newer than anything stored.
-        if (const auto stored = written_.find(sample.number); stored != written_.end())
+        if (const auto stored = written_.find(sample.number);
+            stored != written_.end() && !is_exact_)
             has_database_ |= std::chrono::abs(written - to_wall_time(stored->second)) <= rounding;
         if (has_database_ || (!is_exact_ && is_of_earlier_run(written))) return false;
         if (!newest_.valid()) return true;
@@ -62,6 +64,12 @@ class IncarnationCheck {
     }
 
   private:
+    // The last stored sample can be a copy from the new run, behind the samples of the earlier one.
+    [[nodiscard]] bool follows_retained(SequenceNumber number, WallTime written) const {
+        const auto retained = written_.lower_bound(number);
+        return retained != written_.end() && written > to_wall_time(retained->second) + rounding;
+    }
+
     // An application's own timestamps can be a little older, or count from another epoch.
     [[nodiscard]] bool is_of_earlier_run(WallTime written) const {
         if (!created_.valid()) return false;

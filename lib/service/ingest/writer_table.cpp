@@ -244,12 +244,14 @@ void WriterTable::attach(ServedGroup& group, SourceWriter& writer, Now now) {
     const std::uint64_t ticket = context_.next_ticket();
     resuming_.emplace(ticket, guid);
     // Until the moved samples are committed, only the group that they leave vouches for them.
-    context_.commands.emplace_back(store::ResumeWriter{ticket,
-                                                       left.value_or(group.handle),
-                                                       writer.source,
-                                                       qos,
-                                                       writer.source != guid,
-                                                       sources_.of(writer.source).restarted_after});
+    context_.commands.emplace_back(
+        store::ResumeWriter{ticket,
+                            left.value_or(group.handle),
+                            writer.source,
+                            qos,
+                            writer.source != guid,
+                            sources_.of(writer.source).restarted_after,
+                            sources_.of(writer.source).copied_through.value > 0});
     // A best-effort writer repeats nothing, so it cannot wait.
     if (writer.data.qos.reliability == ReliabilityKind::best_effort) {
         match(group, writer, {}, now);

@@ -228,6 +228,8 @@ struct ResumeWriter {
     std::optional<WriterQos> qos{};
     bool wants_newest{false};    // the answer has WriterResumed::newest
     Arrival restarted_after{0};  // see Publisher::restarted_after
+    // The last sample may be another daemon's copy from a later run than the samples before it.
+    bool has_copies{false};
 };
 // The writer counts from the beginning again under the same GUID (an incarnation of its own): what
 // it sends from now on is newer than everything stored and not a duplicate of it. Nothing that it
@@ -504,7 +506,8 @@ struct WriterResumed {
     // No known sample of the writer was written later. Invalid: the group retains nothing.
     Timestamp newest{};
     bool is_exact{false};  // `newest` is the timestamp of the sample `writer.last_safe`
-    // Unless `is_exact`: the timestamps of the writer's retained samples.
+    // With ResumeWriter::has_copies, or unless `is_exact`: the timestamps of the writer's retained
+    // samples.
     std::map<SequenceNumber, Timestamp> written{};
     Arrival last_arrival{0};  // of the whole store, so far
     // The number of the sample `writer.last_written`, if that is stored and not safe yet. Else 0.

@@ -47,10 +47,22 @@ void find_newest(const SegmentTable& segments,
             answer.is_exact = answer.is_exact || is_last;
         });
     }
-    if (answer.is_exact) return;
+}
+
+// What shows whether a writer with a persistence GUID has restarted its numbers.
+void describe_history(const SegmentTable& segments,
+                      const Group& group,
+                      WriterIndex writer,
+                      const ResumeWriter& command,
+                      WriterResumed& answer) {
+    find_newest(segments, group, writer, command.restarted_after, answer);
+    if (answer.is_exact && !command.has_copies) return;
+    const Arrival after =
+        answer.is_exact ? std::max(command.restarted_after, answer.writer.restarted_after) : 0;
     group.histories[group.writers[writer].history]->index.for_each(
         [&](const SampleIndex::Entry& entry) {
-            if (entry.source_timestamp.valid() && segments[entry.log].writer == writer)
+            if (entry.source_timestamp.valid() && segments[entry.log].writer == writer &&
+                entry.arrival > after)
                 answer.written[entry.number] = entry.source_timestamp;
         });
 }
@@ -119,8 +131,7 @@ void WriterLifecycle::resume(const ResumeWriter& command, Arrival last_arrival, 
         if (command.ticket != 0 && may_be_overwritten(group, writer))
             writer.replaced.add(instance_number(group.meta.key.keyed, std::nullopt),
                                 last_written(group, writer));
-        if (command.wants_newest)
-            find_newest(segments_, group, *index, command.restarted_after, answer);
+        if (command.wants_newest) describe_history(segments_, group, *index, command, answer);
     }
     out.push_back(answer);
 }
