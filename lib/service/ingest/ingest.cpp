@@ -218,7 +218,7 @@ std::optional<EndedWriter> Ingest::on_writer_lost(const discovery::WriterLost& l
         publishers_.cover_ends().on_unrecorded_writer(group_key(refused->data).topic,
                                                       refused->location);
     if (writers_.defer_end({lost.guid, end, last_heard}, now.mono)) return std::nullopt;
-    const auto ended = writers_.remove(lost.guid, end, last_heard, now);
+    auto ended = writers_.remove(lost.guid, end, last_heard, now);
     if (ended) ++changes_;
     return ended;
 }
