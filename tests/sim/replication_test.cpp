@@ -488,6 +488,46 @@ TEST_CASE("replication: a loss that no daemon can fill is reported, also by a ne
     CHECK(world.is_incomplete(1) == !is_filled);
 }
 
+TEST_CASE("replication: one report covers what two runs of a program lose during a fetch") {
+    const EndpointChoice program{
+        .depth = 1, .applies_depth = true, .adjust = [](discovery::EndpointData& data) {
+            data.persistence_guid = Guid{GuidPrefix{{7}}, data.guid.entity};
+        }};
+    Servers world;
+    world.start_daemon(0);
+    world.start_daemon(1);
+    const auto deliver = [&](ModelWriter& writer, int samples) {
+        for (int sample = 0; sample < samples; ++sample) {
+            world.write(writer);
+            world.run(20ms);
+        }
+    };
+    const auto lose_two = [&](const Application& talker, ModelWriter& writer) {
+        world.cut(talker, 0);
+        world.cut(talker, 1);
+        deliver(writer, 2);
+        world.restore(talker, 0);
+        deliver(writer, 1);
+        world.run(200ms);
+    };
+    Application& first_run = world.start_application(vendor::eprosima);
+    ModelWriter& first = world.matched_writer(first_run, program);
+    deliver(first, 5);
+    world.cut(std::size_t{0}, 1);  // so that the fetch outlasts the restart
+    lose_two(first_run, first);
+    world.end_application(first_run, Ending::farewell);
+    Application& second_run = world.start_application(vendor::eprosima);
+    ModelWriter& second = world.create_writer(second_run, program);
+    world.run(300ms);
+    deliver(second, 1);
+    lose_two(second_run, second);
+    world.run(20s);
+    std::vector<Event> events = world.daemon(0).events();
+    std::erase_if(events, [](const Event& event) { return event.kind != EventKind::SampleLost; });
+    REQUIRE(events.size() == 1);
+    CHECK_THAT(to_line(events.front()), Catch::EndsWith("first=2 last=7 count=4"));
+}
+
 TEST_CASE("replication: a writer that is heard only after a rolling reboot has lost nothing") {
     const bool writes_meanwhile = GENERATE(false, true);
     const EndpointChoice table{.durability = DurabilityKind::transient, .depth = 1, .keyed = true};

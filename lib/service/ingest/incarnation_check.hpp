@@ -20,8 +20,11 @@ class IncarnationCheck {
           newest_(stored.newest),
           is_exact_(stored.is_exact),
           written_(stored.written),
-          last_unsafe_(stored.last_unsafe),
-          last_written_(stored.writer.last_written) {}
+          last_unsafe_(stored.last_unsafe) {
+        if (is_exact_ || (last_.value == 0 && stored.writer.restarted_after == 0))
+            last_run_ = written_;
+        if (last_unsafe_.value > 0) last_run_[last_unsafe_] = stored.writer.last_written;
+    }
 
     // Whether the store knows the number. The check is over with the first that it does not.
     [[nodiscard]] bool knows(SequenceNumber number) const { return number <= last_; }
@@ -31,7 +34,6 @@ class IncarnationCheck {
     [[nodiscard]] bool is_new(const rtps::ReceivedSample& sample) {
         if (sample.irrelevant || !sample.source_timestamp.valid()) return false;
         const WallTime written = to_wall_time(sample.source_timestamp);
-        if (is_exact_ && follows_retained(sample.number, written)) return true;
         // One stored sample that comes again proves the database. Later ones may have lost to a
         // stronger writer, and so be newer than anything stored.
         if (const auto stored = written_.find(sample.number);
@@ -43,33 +45,20 @@ class IncarnationCheck {
         return later > rounding || (is_exact_ && sample.number == last_ && later < -rounding);
     }
 
-    // For a sample under an unknown number: whether another daemon's copy has a higher number, and
-    // is older.
-    [[nodiscard]] bool follows_copy(const rtps::ReceivedSample& sample) const {
-        const auto copy = written_.upper_bound(sample.number);
-        return !sample.irrelevant && sample.source_timestamp.valid() && last_.value == 0 &&
-               copy != written_.end() &&
-               to_wall_time(sample.source_timestamp) > to_wall_time(copy->second) + rounding;
+    // Whether a stored sample has at least this number, and is older. That may also be another
+    // daemon's copy, or a sample that is not safe yet.
+    [[nodiscard]] bool shows_restart(const rtps::ReceivedSample& sample) const {
+        const auto stored = last_run_.lower_bound(sample.number);
+        return !sample.irrelevant && sample.source_timestamp.valid() && stored != last_run_.end() &&
+               to_wall_time(sample.source_timestamp) > to_wall_time(stored->second) + rounding;
     }
 
     // Whether the store has the number, although it is not safe yet.
     [[nodiscard]] bool is_unsafe(SequenceNumber number) const {
         return last_ < number && number <= last_unsafe_;
     }
-    // Whether a sample under such a number is a new one, which the store would take for a
-    // duplicate.
-    [[nodiscard]] bool follows_unsafe(const rtps::ReceivedSample& sample) const {
-        return is_unsafe(sample.number) && !sample.irrelevant && sample.source_timestamp.valid() &&
-               to_wall_time(sample.source_timestamp) > to_wall_time(last_written_) + rounding;
-    }
 
   private:
-    // The last stored sample can be a copy from the new run, behind the samples of the earlier one.
-    [[nodiscard]] bool follows_retained(SequenceNumber number, WallTime written) const {
-        const auto retained = written_.lower_bound(number);
-        return retained != written_.end() && written > to_wall_time(retained->second) + rounding;
-    }
-
     // An application's own timestamps can be a little older, or count from another epoch.
     [[nodiscard]] bool is_of_earlier_run(WallTime written) const {
         if (!created_.valid()) return false;
@@ -85,7 +74,7 @@ class IncarnationCheck {
     bool is_exact_;
     std::map<SequenceNumber, Timestamp> written_;
     SequenceNumber last_unsafe_;
-    Timestamp last_written_;
+    std::map<SequenceNumber, Timestamp> last_run_;  // the samples that are known to be of one run
     bool has_database_{false};
 };
 

@@ -494,7 +494,7 @@ bool WriterTable::is_unknown(ServedGroup& group,
     if (found == checks_.end()) return true;
     if (restarted.contains(sample.writer)) return false;
     IncarnationCheck& check = found->second;
-    const bool has_restarted = check.follows_copy(sample) || check.follows_unsafe(sample);
+    const bool has_restarted = check.shows_restart(sample);
     if (!check.knows(sample.number) && !has_restarted) {
         sample.first = std::max(sample.first, next(check.last()));
         if (!check.is_unsafe(next(sample.number))) checks_.erase(found);
