@@ -101,6 +101,7 @@ bool Arbiter::is_moved_to_log(const Candidate& sample) const {
 }
 
 // Whether the sample was written before the first stored one of each writer that may outrank it.
+// A retired writer owns nothing.
 bool Arbiter::precedes_owners(const Candidate& sample) const {
     const auto strength_of = strengths(sample);
     const std::int64_t own = strength_of(group_.writers[sample.writer].guid);
@@ -110,7 +111,8 @@ bool Arbiter::precedes_owners(const Candidate& sample) const {
         if (instance == nullptr) return true;
         for (auto at = instance->oldest; at != SampleIndex::none; at = index.at(at).next) {
             const WriterIndex writer = logs_[index.at(at).log]->writer;
-            if (writer != sample.writer && strength_of(group_.writers[writer].guid) >= own)
+            const SourceWriter& other = group_.writers[writer];
+            if (writer != sample.writer && !other.retired && strength_of(other.guid) >= own)
                 return sample.entry->source_timestamp < index.at(at).source_timestamp;
         }
         return true;
@@ -166,9 +168,10 @@ bool Arbiter::outdates(const SampleIndex::Entry& stored, const Candidate& sample
         if (!competes || &other == &writer) return false;
     }
     if (!sample.from_daemon && !is_by_source(group_)) {
-        // Once the stored value expires, the history would end with a still older value.
+        // Once the stored value expires, the history would end with a still older value. But a
+        // sample behind a later dispose would revive the instance.
         const bool may_expire =
-            writer.policies.contract(group_.meta).depth > 1 &&
+            !disposes(stored.flags) && writer.policies.contract(group_.meta).depth > 1 &&
             other.policies.end_of_lifespan(group_.meta, stored.arrival, stored.source_timestamp) !=
                 WallTime::max();
         return outdates_late_sample(group_, other, stored, sample) &&
