@@ -385,16 +385,19 @@ void Spdp::remove(GuidPrefix prefix, LossReason reason, bool is_dropped) {
     const auto found = participants_.find(prefix);
     if (found == participants_.end()) return;
     if (found->second.admission == Admission::pending) reason = LossReason::lease_expired;
+    const bool is_unasked = unreported_.contains(prefix);
     report_found(prefix);
     unreported_.erase(prefix);
     lease_checks_.erase({found->second.checked_at, prefix});
     cancel_greeting(found->second);
     const MonoTime heard = found->second.heard;
+    const MonoTime since = found->second.found;
     const GuidPrefix process = process_of(found->second.data);
     const bool may_have_exited =
         is_dropped || (found->second.is_client() && !found->second.is_listed);
     participants_.erase(found);
-    events_.push_back(ParticipantLost{prefix, reason, heard, process, may_have_exited});
+    events_.push_back(
+        ParticipantLost{prefix, reason, heard, process, may_have_exited, since, is_unasked});
 }
 
 // The one that was not heard of for longest. Announcements alone may be forged, any number of them.
@@ -479,7 +482,7 @@ void Spdp::on_own_prefix(const wire::Data& data) {
 void Spdp::renew(
     GuidPrefix prefix, MonoTime now, Addressed addressed, IpAddress at, const Locator* came_from) {
     const auto found = participants_.find(prefix);
-    if (found == participants_.end()) return;
+    if (found == participants_.end()) return expired_.on_message(prefix, now);
     RemoteParticipant& remote = found->second;
     if (remote.confirmed) remote.silence.note(remote.heard, now);
     if (now > after(remote.heard, ParticipantReturned::shortest_silence))
@@ -560,6 +563,7 @@ void Spdp::expire_leases(MonoTime now) {
             remote.checked_at = MonoTime::max();  // until release_client()
         } else if (after(remote.heard, lease_of(remote)) <= now) {
             note_missed(remote, now);
+            expired_.on_expired(prefix, now);
             remove(prefix, LossReason::lease_expired);
         } else {
             lease_checks_.erase(lease_checks_.begin());

@@ -5,6 +5,7 @@
 
 #include "base/time.hpp"
 #include "discovery/discovery_event.hpp"
+#include "discovery/expired_participants.hpp"
 #include "discovery/local_probes.hpp"
 #include "discovery/location.hpp"
 #include "discovery/participant_data.hpp"
@@ -93,6 +94,8 @@ struct ParticipantLost {
     // Its goodbye would not have been heard: its server was away, or the daemon has dropped it
     // within its lease.
     bool may_have_exited{false};
+    MonoTime found{};
+    bool has_unnamed_writers{false};  // Participant adds what endpoint discovery knows
 };
 // A participant sent to an address of ours that it had not sent to before, or to us by name for the
 // first time.
@@ -328,6 +331,7 @@ class Spdp {
     // Those whose lease runs, the latest few.
     [[nodiscard]] std::vector<HiddenParticipant> hidden(MonoTime now) const;
     [[nodiscard]] std::vector<MissedParticipant> missed(MonoTime now) const;
+    [[nodiscard]] const ExpiredParticipants& expired() const { return expired_; }
     [[nodiscard]] const ParticipantData& own() const { return own_; }
     // The greatest number any announcement had so far.
     [[nodiscard]] SequenceNumber last_number() const {
@@ -463,6 +467,7 @@ class Spdp {
     LocalProbes local_probes_;
     std::vector<HiddenParticipant> hidden_;
     std::deque<MissedParticipant> missed_;  // ascending times
+    ExpiredParticipants expired_;
     // When to look at whose lease. A renewal does not touch it: the entry comes up early and is put
     // back then, so that a message costs one look-up. One entry for each participant.
     std::set<std::pair<MonoTime, GuidPrefix>> lease_checks_;

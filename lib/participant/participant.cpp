@@ -539,6 +539,7 @@ void Participant::collect_events() {
                         type_lookup_.change_participant(found.data, remote->heard, outbox_);
                     }
                 } else if constexpr (std::is_same_v<T, discovery::ParticipantLost>) {
+                    found.has_unnamed_writers |= sedp_.lacks_writers_of(found.prefix);
                     sedp_.remove_participant(found.prefix, found.reason);
                     type_lookup_.remove_participant(found.prefix);
                 }

@@ -35,7 +35,7 @@ void DomainService::unreachable(Side side, const Locator& locator, Now now) {
     participants_[side]->unreachable(locator);
     drain_events(side, now);
     launches_->on_port_closed(locator, now.mono);
-    ended_processes_.on_port_closed(participants_[Side::replay]->spdp(), locator);
+    ended_processes_.on_port_closed(participants_[Side::replay]->spdp(), locator, now.mono);
 }
 
 std::optional<rtps::Transmit> DomainService::next_transmit(Side side) {
@@ -239,6 +239,7 @@ void DomainService::on_ingest_event(const participant::ParticipantEvent& event, 
             replay_->on_writer_unconfined(source, now);
         }
     } else if (const auto* gone = std::get_if<discovery::ParticipantLost>(&event)) {
+        ended_processes_.on_lost_by_ingest(*gone);
         ingest_->on_participant_lost(*gone);
         if (gone->reason == discovery::LossReason::lease_expired && !gone->may_have_exited)
             ingest_->writers().retire_expired(gone->prefix, now);
@@ -273,7 +274,7 @@ void DomainService::on_replay_event(const participant::ParticipantEvent& event, 
         services_->on_writer_lost(ended->guid);
     }
     replay_->on_event(event, now);
-    ended_processes_.on_event(participants_[Side::replay]->spdp(), event);
+    ended_processes_.on_event(participants_[Side::replay]->spdp(), event, now.mono);
     send_probes(now);
 }
 

@@ -82,8 +82,15 @@ DomainService::DomainService(DomainOptions options, EventLog& events, RateLimit&
     ingest_ = std::make_unique<Ingest>(context_, ingest, *graph_, *publishers_);
     services_ = std::make_unique<PeerServices>(
         context_, replay, announcement(options_, Side::replay, numbers_.of(Side::replay)));
-    replay_ = std::make_unique<Replay>(
-        context_, replay, ingest, *publishers_, *launches_, *cover_, *services_, rate);
+    replay_ = std::make_unique<Replay>(context_,
+                                       replay,
+                                       ingest,
+                                       *publishers_,
+                                       *launches_,
+                                       *cover_,
+                                       *services_,
+                                       ended_processes_,
+                                       rate);
     topics_ = std::make_unique<TopicManager>(
         context_, options_, phase_, replay, *ingest_, *replay_, *types_);
     const DomainParts parts{context_, ingest, replay, *ingest_, *replay_, *topics_, sources};

@@ -81,6 +81,7 @@ struct Outcome {
     std::vector<Period> link_down;
     // At the end, for each running daemon. Empty: the player cannot list a store.
     std::vector<StoredGroups> stores;
+    std::size_t order_warnings{0};  // the OrderUnverified events of those daemons
 
     // Records the time of a step.
     void note(const Step& step, Time now);

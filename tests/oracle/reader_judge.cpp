@@ -265,6 +265,53 @@ class ReaderJudge {
                std::ranges::any_of(model_.outcome.link_down, hides);
     }
 
+    // Whether nothing makes the daemon probe across the link during the outage, no lease expires,
+    // and no reader is discovered late afterwards.
+    [[nodiscard]] bool is_idle_outage(const Period& down) const {
+        const Time since = down.from - time_to_rediscover;
+        const auto shows_outage = [&](const Endpoint& endpoint, Time time) {
+            return since <= time && time <= (endpoint.is_remote ? down.from : down.to);
+        };
+        for (std::size_t one = 0; one < model_.scenario.operations.size(); ++one) {
+            if (shows_outage(model_.writer_of(one), model_.written(one))) return false;
+        }
+        for (std::size_t one = 0; one < model_.scenario.writers.size(); ++one) {
+            const Writer& writer = model_.scenario.writers[one];
+            const Period life = model_.outcome.writers[one].life;
+            if (shows_outage(writer, life.from) || shows_outage(writer, life.to)) return false;
+        }
+        const auto is_found_late = [&](const ReaderRecord& reader) {
+            return since <= reader.started && reader.started + 800ms < down.to;
+        };
+        return down.to < down.from + shortest_lease &&
+               std::ranges::none_of(model_.outcome.readers, is_found_late);
+    }
+
+    // The writer writes and crashes beside the reader in such an outage, which leaves no evidence.
+    [[nodiscard]] bool crashes_in_idle_outage(std::size_t operation) const {
+        const WriterRecord& writer = model_.record_of_writer(operation);
+        const auto hides = [&](const Period& down) {
+            return down.from <= model_.written(operation) && writer.life.to <= down.to &&
+                   is_idle_outage(down);
+        };
+        return writer.has_crashed && reader_.is_remote && model_.writer_of(operation).is_remote &&
+               std::ranges::any_of(model_.outcome.link_down, hides);
+    }
+
+    // The writer has forgotten the daemon in an outage that outlasts the daemon's lease. It then
+    // writes across the link, and ends before the daemon's next announcement.
+    [[nodiscard]] bool returns_only_to_reader(std::size_t operation) const {
+        constexpr Time daemon_lease = 30s;
+        constexpr Time period = 3s;
+        const auto hides = [&](const Period& down) {
+            return down.to - down.from > daemon_lease - period &&
+                   model_.record_of_writer(operation).life.overlaps({down.to, down.to}) &&
+                   model_.record_of_writer(operation).life.to < down.to + period;
+        };
+        return !reader_.is_remote && model_.writer_of(operation).is_remote &&
+               std::ranges::any_of(model_.outcome.link_down, hides);
+    }
+
     // The daemon's writer is weaker than every other.
     bool passes_ownership(const Sample& sample, State& state) const {
         if (!topic_.is_exclusive || record_.disposed) return true;
@@ -586,8 +633,10 @@ class ReaderJudge {
                 cause = Cause::in_flight;
             if (model_.is_unregistered_later(newer)) cause = Cause::unregistered_unseen;
             if (announces_log()) cause = Cause::log_behind_live;
-            if (noticed == never && (is_new_to_daemon(newer) || topic_.depth == keep_all ||
-                                     ends_in_discovery_unheard(newer)))
+            if (noticed == never &&
+                (is_new_to_daemon(newer) || topic_.depth == keep_all ||
+                 ends_in_discovery_unheard(newer) || crashes_in_idle_outage(newer) ||
+                 returns_only_to_reader(newer)))
                 cause = Cause::ended_unheard;
         } else if (model_.may_be_lost_waiting(newer) && is_new_to_daemon(newer)) {
             cause = Cause::ended_unheard;
@@ -1046,9 +1095,13 @@ class ReaderJudge {
                 continue;
             if (model_.received(other) == never) return true;
             // The daemon cannot tell whether the writer went on during an outage.
+            // The runs of a program with a persistence GUID are one writer.
+            const bool is_same_program = writer.has_persistence_guid() &&
+                                         &model_.writer_of(operation) != &writer &&
+                                         model_.writer_of(operation).program == writer.program;
             const bool is_written_beside_reader =
                 other != operation && reader_.is_remote && writer.is_remote &&
-                model_.instance_of(other) == model_.instance_of(operation);
+                (is_same_program || model_.instance_of(other) == model_.instance_of(operation));
             const Time end = model_.record_of_writer(other).life.to;
             if (has(operation) && may_have_met_in_downtime(model_.record_of_writer(other)))
                 return true;

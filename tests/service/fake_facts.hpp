@@ -33,6 +33,7 @@ struct Facts : DeliveryFacts {
         return {};
     }
     std::map<Guid, MonoTime> unseen_returns(const LateReader&) const override { return {}; }
+    std::optional<Guid> long_lost_writer(const LateReader&, MonoTime) const override { return {}; }
     std::set<std::string> frames_of(const Guid&) const override { return {}; }
     bool has_unseen_writer(const LateReader&, bool) const override { return has_unrecorded_writer; }
     WriterEvidence evidence(const Guid&, const LateReader&, MonoTime) const override {
@@ -56,6 +57,7 @@ struct Facts : DeliveryFacts {
     MonoTime returning_until(const ServedGroup&) const override { return MonoTime::min(); }
     MonoTime last_newcomer(const LateReader&) const override { return MonoTime::min(); }
     bool expects_writers(const LateReader&, MonoTime) const override { return false; }
+    bool may_have_unnamed_writer(const LateReader&) const override { return false; }
     Precedence precedence(const ServedGroup&, const LateReader&, MonoTime) const override {
         return {};
     }

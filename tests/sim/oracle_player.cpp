@@ -279,6 +279,7 @@ class ScenarioPlayer {
     }
 
     void list_store(SimDaemon& daemon) {
+        outcome_.order_warnings += daemon.events_of(EventKind::OrderUnverified);
         auto& groups = outcome_.stores.emplace_back();
         for (const auto& retained : daemon.retained()) {
             std::vector<oracle::Sample>& group = groups.emplace_back();

@@ -201,6 +201,8 @@ TEST_CASE("robot days: rare situations of crash cover beyond the usual seeds", "
         {"a subscriber finds a live publisher behind a returned link before the daemon", 195865142},
         {"a late backlog arrives after a live value that has replaced the daemon's", 182457157},
         {"a confined node publishes, and crashes before it has named its writer", 101225339},
+        {"a confined node publishes, and exits before it has named its writer", 947241545},
+        {"a node crashes before it has named its writers, and before the subscriber", 947240641},
         {"a subscriber that starts in an unseen outage looks like a new one", 195867760},
         {"the daemon stops before a subscriber has acknowledged its frame", 48520153},
     }));
@@ -232,6 +234,7 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"a daemon restarts during a network partition", 3808},
         {"a remote reader meets a writer that crashes, both while the daemon is down", 6111},
         {"a repeat is due while a sibling reader waits for a live writer", 6954},
+        {"a repeat is held for a sibling, which then has to decide again", 947244471},
         {"a reader meets a writer behind a link that is down", 7732},
         {"a confined node publishes the frame of a remote one", 8418},
         {"a publisher starts just before a repeat", 9471},

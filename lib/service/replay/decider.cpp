@@ -162,15 +162,14 @@ class CoverDecider final : public Decider {
         return true;
     }
     // An unrecorded writer needs no entry, because it makes all sources WriterState::is_withheld.
-    // But a new node may have given the reader a value, and crashed before it has named its writer.
+    // But a new node may have given the reader a value, and ended before it has named its writer.
     // That risk is not taken on a topic that may be a command.
     StoreGaps gaps(const ReaderScope& scope) const override {
         const LateReader& reader = scope.reader;
-        return {
-            .missed = missed_values(scope),
-            .has_unrecorded_writer =
-                scope.group.policy.is_for_local_readers && !reader.request.is_resend_only &&
-                scope.facts.expects_writers(reader, reader.waiting_since - Timing::unreachable)};
+        return {.missed = missed_values(scope),
+                .has_unrecorded_writer = scope.group.policy.is_for_local_readers &&
+                                         !reader.request.is_resend_only &&
+                                         scope.facts.may_have_unnamed_writer(reader)};
     }
 };
 

@@ -45,6 +45,10 @@ class DeliveryFacts {
     // end of its outage.
     [[nodiscard]] virtual std::map<Guid, MonoTime> unseen_returns(
         const LateReader& reader) const = 0;
+    // A lost writer that knew the reader's process, and has been silent for the daemon's lease. If
+    // only its link had failed, it can reach the reader again without a message to the daemon.
+    [[nodiscard]] virtual std::optional<Guid> long_lost_writer(const LateReader& reader,
+                                                               MonoTime now) const = 0;
     // The groups whose values compete with those of `group` at the reader, `group` included.
     [[nodiscard]] virtual std::vector<const ServedGroup*> competing_groups(
         const ServedGroup& group, const LateReader& reader) const = 0;
@@ -75,6 +79,9 @@ class DeliveryFacts {
     [[nodiscard]] virtual MonoTime last_newcomer(const LateReader& reader) const = 0;
     // Whether such a participant, discovered after `since`, may have writers that are unknown.
     [[nodiscard]] virtual bool expects_writers(const LateReader& reader, MonoTime since) const = 0;
+    // Whether a new participant may have given the waiting reader a value, and has not named the
+    // writer, because it is slow or has ended.
+    [[nodiscard]] virtual bool may_have_unnamed_writer(const LateReader& reader) const = 0;
     // Whether the reader's participant has readers whose announcements are still on their way.
     [[nodiscard]] virtual bool expects_siblings(const LateReader& reader) const = 0;
     // When the reader's participant last sent anything.

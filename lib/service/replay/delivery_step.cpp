@@ -427,13 +427,15 @@ void Delivery::report_risks(const LateReader& reader, Now now) {
     // Crash cover withholds a possible command for the same doubt.
     const bool is_exposed = decision.has_history ||
                             (group_.policy.is_cover() && decision.count(Verdict::unrecorded) > 0);
-    if (decision.unverified && reader.rule.kind != OrderingRule::Kind::log) {
+    std::optional<Guid> unverified = decision.unverified;
+    if (!unverified && decision.resent > 0) unverified = facts_.long_lost_writer(reader, now.mono);
+    if (unverified && reader.rule.kind != OrderingRule::Kind::log) {
         report_unverified(reader,
-                          decision.unverified,
+                          unverified,
                           "a reader may have had a newer value that the daemon has missed",
                           now);
     } else if (is_exposed && wants_newest(group_, reader) &&
-               facts_.expects_writers(reader, reader.waiting_since - Timing::unreachable)) {
+               facts_.may_have_unnamed_writer(reader)) {
         report_unverified(reader,
                           {},
                           "a new node that has not announced its writers may have a newer value",

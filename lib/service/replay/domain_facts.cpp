@@ -199,6 +199,12 @@ bool has_earlier_end(const PublisherLife& life) {
            (end == Publisher::End::exit || end == Publisher::End::crash);
 }
 
+// See WriterState::had_end.
+bool had_end(const PublisherLife& life) {
+    return life.ended != MonoTime::min() ||
+           (life.appeared == MonoTime::min() && !life.was_live_before_start);
+}
+
 // For a writer that has ended unseen: when it was last heard, or else the end of the downtime.
 MonoTime unheard_until(const PublisherLife& life, const ServedGroup& group) {
     return life.ended == MonoTime::min() ? group.opened : life.ended;
@@ -220,6 +226,9 @@ WriterState recorded_state(const ServedGroup& group,
     state.endpoint = publisher.endpoint;
     state.restarted_after = publisher.restarted_after;
     state.host = remote_host_of(publisher);
+    state.may_crash_unheard = publisher.end != Publisher::End::exit &&
+                              !reader.location.is_on_this_machine() &&
+                              discovery::have_same_host(publisher.location, reader.location);
     if (group.meta.key.keyed) {
         state.autodisposes_after = publisher.autodisposed_at;
     } else if (reader.data.vendor != vendor::eprosima && !reader.is_daemon()) {
@@ -559,8 +568,15 @@ MonoTime DomainFacts::last_newcomer(const LateReader& reader) const {
 bool DomainFacts::expects_writers(const LateReader& reader, MonoTime since) const {
     return std::ranges::any_of(from_.writers.participants().participants(), [&](const auto& entry) {
         return entry.second.found > since && entry.first != reader.data.guid.prefix &&
-               from_.writers.endpoints().lacks_writers_of(entry.first);
+               from_.writers.endpoints().lacks_writers_of(entry.first) &&
+               !from_.ended.had_ended(from_.replay.spdp(), entry.first, reader.created);
     });
+}
+
+bool DomainFacts::may_have_unnamed_writer(const LateReader& reader) const {
+    const MonoTime since = reader.waiting_since - Timing::unreachable;
+    return expects_writers(reader, since) ||
+           from_.ended.last_early_exit() > std::max(since, reader.created);
 }
 
 // --- whose samples a reader may get
@@ -584,18 +600,35 @@ bool DomainFacts::has_unseen_writer(const LateReader& reader, bool counts_unhear
     });
 }
 
-std::map<Guid, MonoTime> DomainFacts::unseen_returns(const LateReader& reader) const {
+bool DomainFacts::has_met(const LostWriters::Entry& lost, const LateReader& reader) const {
+    if (lost.offered.topic != reader.data.topic) return false;
     const discovery::RemoteParticipant* owner = from_.replay.spdp().find(reader.data.guid.prefix);
-    if (owner == nullptr) return {};
+    return owner != nullptr && owner->found < lost.lost &&
+           discovery::match(lost.offered, reader.data) == discovery::MismatchReason::none &&
+           discovery::could_discover(lost.location, reader.location);
+}
+
+std::map<Guid, MonoTime> DomainFacts::unseen_returns(const LateReader& reader) const {
     std::map<Guid, MonoTime> writers;
     for (const LostWriters::Entry& lost : from_.lost_writers.all()) {
-        if (lost.link_returned != MonoTime::min() && owner->found < lost.lost &&
-            lost.offered.topic == reader.data.topic &&
-            discovery::match(lost.offered, reader.data) == discovery::MismatchReason::none &&
-            discovery::could_discover(lost.location, reader.location))
-            writers.emplace(lost.writer, lost.link_returned);
+        if (!has_met(lost, reader)) continue;
+        // A message from the writer's process shows the outage as well as another writer does.
+        const MonoTime heard = from_.writers.participants().expired().heard(lost.writer.prefix);
+        const MonoTime returned =
+            std::max(lost.link_returned, heard >= lost.lost ? heard : MonoTime::min());
+        if (returned != MonoTime::min()) writers.emplace(lost.writer, returned);
     }
     return writers;
+}
+
+std::optional<Guid> DomainFacts::long_lost_writer(const LateReader& reader, MonoTime now) const {
+    const discovery::Spdp& spdp = from_.writers.participants();
+    // The writer may have last heard the daemon one period before the outage.
+    const Duration silence = to_duration(spdp.own().lease) - spdp.period();
+    for (const LostWriters::Entry& lost : from_.lost_writers.all()) {
+        if (now > after(lost.last_heard, silence) && has_met(lost, reader)) return lost.writer;
+    }
+    return std::nullopt;
 }
 
 bool DomainFacts::may_have_met_unseen(const Guid& source, const LateReader& reader) const {
@@ -652,6 +685,7 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
     result.is_live = publisher.is_live() && has_endpoint(group, source, owner != nullptr);
     result.has_ended = !result.is_live;
     result.has_earlier_end = has_earlier_end(life);
+    result.had_end = had_end(life);
     const MonoTime heard = owner != nullptr && result.is_live ? owner->heard : MonoTime::min();
     result.last_heard = std::max(heard, life.ended);
     result.has_successor = publisher.is_live() && (owner != nullptr || !result.is_live) &&

@@ -7,6 +7,7 @@
 #include "service/core/writer_news.hpp"
 #include "service/core/writer_view.hpp"
 #include "service/cover/cover_judge.hpp"
+#include "service/peers/ended_processes.hpp"
 #include "service/peers/peer_services.hpp"
 #include "service/replay/late_reader.hpp"
 #include "service/replay/lost_writers.hpp"
@@ -27,6 +28,7 @@ class DomainFacts final : public DeliveryFacts {
         const SourceTable& publishers;
         const CoverJudge& cover;
         const PeerServices& peers;
+        const EndedProcesses& ended;
         const Reachability& reachability;
         const LostWriters& lost_writers;
         const ReaderProgress& progress;
@@ -61,6 +63,8 @@ class DomainFacts final : public DeliveryFacts {
                                                            const std::set<std::string>& frames,
                                                            const LateReader& reader) const override;
     [[nodiscard]] std::map<Guid, MonoTime> unseen_returns(const LateReader& reader) const override;
+    [[nodiscard]] std::optional<Guid> long_lost_writer(const LateReader& reader,
+                                                       MonoTime now) const override;
     [[nodiscard]] std::set<std::string> frames_of(const Guid& source) const override;
     [[nodiscard]] bool has_unseen_writer(const LateReader& reader,
                                          bool counts_unheard) const override;
@@ -81,6 +85,7 @@ class DomainFacts final : public DeliveryFacts {
     [[nodiscard]] MonoTime link_returned() const override;
     [[nodiscard]] bool may_have_expired(const LateReader& reader, MonoTime since) const override;
     [[nodiscard]] MonoTime last_newcomer(const LateReader& reader) const override;
+    [[nodiscard]] bool may_have_unnamed_writer(const LateReader& reader) const override;
     [[nodiscard]] bool expects_writers(const LateReader& reader, MonoTime since) const override;
     [[nodiscard]] Precedence precedence(const ServedGroup& group,
                                         const LateReader& reader,
@@ -103,6 +108,8 @@ class DomainFacts final : public DeliveryFacts {
     [[nodiscard]] bool sends_key_hashes(const Guid& source) const;
 
   private:
+    // Whether the writer knew the reader's process, and would match the reader.
+    [[nodiscard]] bool has_met(const LostWriters::Entry& lost, const LateReader& reader) const;
     // The other authors of the topic whose samples the reader can get.
     [[nodiscard]] std::vector<Guid> rivals_of(const ServedGroup& group,
                                               const Guid& source,

@@ -83,7 +83,7 @@ void add_unheard(const ReaderScope& scope, WallTime now, RoundInput& input) {
     }
     if (!until) return;
     input.reader.left_at = reader.request.left_at;
-    input.reader.has_had_round =
+    input.reader.was_served_in_last_run =
         reader.entry == LateReader::Entry::stayed && !reader.request.was_never_served;
     input.gaps.concerns_sibling = !at_siblings.empty();
     // A first history would also reach the older sibling.

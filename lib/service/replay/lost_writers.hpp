@@ -1,6 +1,7 @@
 // The writers on other hosts whose leases have expired. If only the link had failed, such a writer
 // can give a reader a newer value, and end before the daemon has rediscovered it. That matters when
-// another writer of the topic returns from the same outage with a backlog. Pure.
+// another writer of the topic returns from the same outage with a backlog, or a resend follows.
+// Pure.
 #pragma once
 
 #include "service/core/writer_news.hpp"

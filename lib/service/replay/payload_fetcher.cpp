@@ -430,27 +430,39 @@ void PayloadFetcher::on_live(const LiveSample& live, MonoTime now) {
                 delivery->settling(guid).on_live_frames(live);
         }
     }
-    const OrderedValue value = value_of(live);
     for (Delivery* delivery : deliveries_.active_of(live.group->meta.key.topic)) {
         const ServedGroup& group = delivery->group();
         for (const auto& [guid, reader] : delivery->readers()) {
-            const OrderingRule& rule = reader.rule;
             if (!is_outdated_by(live, *delivery, reader)) continue;
             if (reader.state == LateReader::State::waiting) deliveries_.wake(*delivery);
             if (goes_by_frames(group)) recall_frames(*delivery, guid, live, now);
-            if (live.instance == 0 || rule.is_for_daemon) continue;
-            // A series holds one writer's values under `is_per_writer`, and anyone's otherwise.
-            const auto is_older = [&](Timestamp stored) {
-                return rule.is_per_writer || rule.outdates(value, {.order = {1, stored}});
-            };
-            delivery->on_live(
-                guid,
-                live,
-                participant_.replay(delivery->key().writer)
-                    ->supersede(
-                        guid, rule.series_of(live.instance, live.id.writer), is_older, now));
+            if (live.instance != 0 && !reader.rule.is_for_daemon)
+                supersede(*delivery, guid, live, now);
         }
     }
+}
+
+void PayloadFetcher::supersede(Delivery& delivery,
+                               const Guid& reader,
+                               const LiveSample& live,
+                               MonoTime now) {
+    const OrderingRule& rule = delivery.readers().at(reader).rule;
+    const OrderedValue value = value_of(live);
+    // A series holds one writer's values under `is_per_writer`, and anyone's otherwise.
+    const auto is_older = [&](Timestamp stored) {
+        return rule.is_per_writer || rule.outdates(value, {.order = {1, stored}});
+    };
+    const std::uint64_t series = rule.series_of(live.instance, live.id.writer);
+    const std::size_t superseded =
+        participant_.replay(delivery.key().writer)->supersede(reader, series, is_older, now);
+    delivery.on_live(reader, live, superseded);
+    if (superseded == 0) return;
+    // A value that has been unacknowledged for this long is lost, or has arrived before the live
+    // one.
+    const auto status = facts_.replay_writer(delivery.group()).status(reader);
+    if (!status || now <= after(status->last_sent, Timing::round_trip)) return;
+    for (const DeliveryTable::Match& match : deliveries_.of_reader(reader))
+        deliveries_.find(match.key)->settling(reader).on_withdrawn(series);
 }
 
 // A message in the window cannot be rewritten, so it is dropped and sent again without the frame.

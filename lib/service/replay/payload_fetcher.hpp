@@ -70,6 +70,7 @@ class PayloadFetcher {
     [[nodiscard]] std::vector<Receiver> receivers_of(const Delivery& delivery,
                                                      const LateReader& reader) const;
     // Removes what has become outdated from `replay`. False: nothing of the sample is left.
+    void supersede(Delivery& delivery, const Guid& reader, const LiveSample& live, MonoTime now);
     [[nodiscard]] bool screen(const Target& to, const Stored& sample, Outgoing& replay) const;
     [[nodiscard]] bool screen_frames(const Target& to,
                                      const Stored& sample,

@@ -26,6 +26,7 @@ class Replay {
            LaunchTable& launches,
            const CoverJudge& cover,
            PeerServices& peers,
+           const EndedProcesses& ended,
            RateLimit& rate);
 
     // --- groups

@@ -61,6 +61,16 @@ void note_returning(const ReaderScope& scope,
     }
 }
 
+// The daemon may go down before the multicast of a writer that only seems confined.
+void note_confined(const ServedGroup& group,
+                   const Doubts& kept_back,
+                   Covered::Unconfirmed& sources) {
+    for (const auto& [guid, writer] : group.writers) {
+        if (writer.location.is_confined && kept_back.lacks.contains(writer.source))
+            note_unconfirmed(sources, writer.source, kept_back.lacks.at(writer.source).after);
+    }
+}
+
 }  // namespace
 
 // Probes of both participants are the evidence that ends a window early, or extends it.
@@ -178,6 +188,10 @@ void Settling::restore(const ReaderScope& scope,
     if (group.undecided_until != MonoTime::min() && !state.is_live &&
         !scope.reader.was_served_before() && scope.decider().has_windows())
         doubts_.add(source, {scope.progress.arrival_at(scope.now)}, resend_after_short_life);
+    // Before its restart or reload, the daemon may have sent the writer's values as write-disposes.
+    if (state.had_end && known.is_there() && known.autodisposing.contains(source) &&
+        !known.acknowledged.empty())
+        disposed_.insert(source);
     // The writers of the last run may have sent their histories while the daemon was down.
     const bool competes =
         (is_unconfirmed || state.heard_after == 0) && may_keep_history(group, source);
@@ -225,6 +239,7 @@ Covered::Unconfirmed Settling::unconfirmed(const ReaderScope& scope) const {
     }
     for (const auto& [source, lack] : doubts_.lacks)
         note(source, lack.after);
+    note_confined(scope.group, kept_back_, sources);
     for (const Guid& source : doubts_.order.competing)
         note(source, store::max_arrival);
     note_returning(scope, unsettled_, sources);
@@ -296,12 +311,7 @@ void Settling::on_matched(const ReaderScope& scope, const SourceWriter& writer) 
         doubts_.order.add_overtaken(guid);
         doubts_.order.has_false_disposes = true;
     }
-    // A writer that returns with the reader may end before it has said what it wrote meanwhile.
-    if (scope.reader.was_cut_off && is_beside_remote_reader(scope, *pair) &&
-        scope.reader.state == LateReader::State::waiting && !scope.reader.has_decided) {
-        unheard_.suspect(guid);
-        unheard_.on_outage(scope.reader.appeared);
-    }
+    if (is_beside_remote_reader(scope, *pair)) suspect_after_outage(scope, writer);
     // The last run may have served the reader without regard to a remote writer, which it took for
     // ended or had not discovered. Crash cover also matches the reader anew whenever it hides its
     // replay writer.
@@ -320,6 +330,20 @@ void Settling::on_matched(const ReaderScope& scope, const SourceWriter& writer) 
     }
     if (scope.decider().has_windows() && !pair->is_active() && !pair->has_served())
         open_discovery_window(scope, writer);
+}
+
+// A writer that an outage has hidden together with the reader may end before it has said what it
+// wrote meanwhile. A new reader still gets its first history.
+void Settling::suspect_after_outage(const ReaderScope& scope, const SourceWriter& writer) {
+    const LateReader& reader = scope.reader;
+    if (reader.state != LateReader::State::waiting || reader.has_decided) return;
+    if (reader.was_cut_off) {
+        unheard_.suspect(writer.data.guid);
+        unheard_.on_outage(reader.appeared);
+    } else if (reader.is_found_late() && reader.appeared > scope.group.opened &&
+               writer.appeared < reader.created) {
+        unheard_.on_unheard_end(writer.data.guid, reader.appeared);
+    }
 }
 
 void Settling::release_kept_back() {
@@ -579,7 +603,7 @@ void Settling::on_sent(const LateReader& sender,
             (order.has_overheard &&
              input.writer(last->second.id.writer).group != input.writer(value.id.writer).group);
         if (is_older || !is_uncertain) last->second = value;
-        order.is_pessimistic = order.is_pessimistic || last->second.arrival != value.arrival;
+        if (last->second.arrival != value.arrival) order.unlikely.insert(series);
     } else if (order.sent.size() < Reordering::most_sent) {
         order.sent.emplace(series, value);
     } else {

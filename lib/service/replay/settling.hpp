@@ -75,6 +75,10 @@ class Settling {
                  Reception reception);
     // See Reordering::sent_through.
     void on_late_acknowledgement(Arrival arrival) { doubts_.order.sent_through = arrival; }
+    // See Reordering::unlikely.
+    void on_withdrawn(std::uint64_t series) {
+        if (doubts_.order.sent.contains(series)) doubts_.order.unlikely.insert(series);
+    }
     // Another daemon serves the reader, or none can. This daemon answers only for what it has sent.
     void on_not_served() {
         doubts_.lacks.clear();
@@ -192,6 +196,7 @@ class Settling {
     void ask_cut_off_writers(const ReaderScope& scope, const Outage& outage);
     void note_autodispose(const ReaderScope& scope, const Pair& pair, MonoTime heard);
     void ask_survivors(const ReaderScope& scope);
+    void suspect_after_outage(const ReaderScope& scope, const SourceWriter& writer);
     void release_kept_back();
     void add_histories_since(const ReaderScope& scope, MonoTime written);
     void step_pair(const ReaderScope& scope, const Guid& writer, Pair& pair);

@@ -9,6 +9,13 @@ bool was_served_since(const LateReader& sibling, MonoTime time) {
     return sibling.state == LateReader::State::sending || sibling.delivered > time;
 }
 
+// The reader waits for live writers, or is about to decide again after such a wait.
+bool is_monitoring(const LateReader& reader) {
+    return reader.state == LateReader::State::monitoring ||
+           (reader.state == LateReader::State::waiting && reader.has_decided &&
+            !reader.request.is_resend_only);
+}
+
 }  // namespace
 
 bool all_ask_for_history(const Siblings& readers) {
@@ -30,8 +37,8 @@ bool would_reach_sibling(const Siblings& readers) {
     });
     return std::ranges::any_of(readers, [&](const auto& entry) {
         const LateReader& reader = entry.second;
-        return blocks_siblings(reader) || (has_resend && reader.shares_position() &&
-                                           reader.state == LateReader::State::monitoring);
+        return blocks_siblings(reader) ||
+               (has_resend && reader.shares_position() && is_monitoring(reader));
     });
 }
 

@@ -218,6 +218,7 @@ class DayRules {
         if (published(last) + time_to_record > publisher.life.to) return {};
         if (!daemon_watched(publisher, wait.to)) return {};
         if (is_kept_ ? is_left_in_doubt(subscriber) : !is_covered(publisher, wait)) return {};
+        if (!is_kept_ && !is_descriptive(subscriber.topic) && meets_unnamed(subscriber)) return {};
 
         std::vector<RosMessage> parts = split_by_frame(plan_.messages[last].content);
         for (const EndpointLife& other : timeline_.publishers) {
@@ -376,6 +377,16 @@ class DayRules {
                std::ranges::none_of(timeline_.publishers, [&](const EndpointLife& other) {
                    return is_return(publisher, other) && other.life.from <= wait.to;
                });
+    }
+
+    // A process starts beside the new subscriber, and ends before the daemon can ask for its
+    // writers. It may have published a newer command, so crash cover sends none.
+    [[nodiscard]] bool meets_unnamed(const EndpointLife& subscriber) const {
+        const Period start{subscriber.life.from - time_to_classify,
+                           subscriber.life.from + time_to_probe};
+        return std::ranges::any_of(timeline_.processes, [&](const Period& life) {
+            return life.to - life.from <= time_to_classify && start.overlaps(life);
+        });
     }
 
     [[nodiscard]] Duration published(std::size_t message) const {

@@ -44,6 +44,10 @@ void add_owed(const store::ListedSample& sample, const Round& round, Decision& d
 void add_repeat(const store::ListedSample& sample, const Round& round, Decision& decision) {
     if (may_overwrite_unheard(sample, round) || may_overwrite_missed(sample, round))
         decision.unverified = sample.id.writer;
+    for (const Guid& source : round.input().reader.doubts.order.competing) {
+        if (round.writer(source).may_crash_unheard && !round.writer(source).is_live)
+            decision.unverified = source;
+    }
     add_to_send(sample, round, decision);
     decision.repeats.add(arrivals_of(sample));
     ++decision.resent;

@@ -23,8 +23,8 @@ bool may_overwrite_unstored(const store::ListedSample& sample, const Round& roun
     const bool is_lone_dispose =
         sample.lifecycle != Lifecycle::data && round.is_value(sample) && !round.has_chosen(sample);
     const WriterState& writer = round.writer(sample.id.writer);
-    const bool was_left =
-        writer.had_window || (reader.has_had_round && (writer.ended_unseen || is_lone_dispose));
+    const bool was_left = writer.had_window || (reader.was_served_in_last_run &&
+                                                (writer.ended_unseen || is_lone_dispose));
     const bool is_first_history = is_new && !was_left && sample.arrival <= reader.left_at &&
                                   !round.input().gaps.was_matched && !writer.was_beside_reader &&
                                   (round.input().gaps.unheard_after == 0 ||
@@ -64,7 +64,8 @@ Verdict judge(const store::ListedSample& sample, const Round& round) {
 
     // 4. May the daemon serve in place of the writer?
     if (writer.is_withheld) return Verdict::withheld;
-    if (sample.is_held) return Verdict::held;
+    // Another daemon stores an unregister as its writer's, so that ends no other writer's hold.
+    if (sample.is_held && !input.rule.is_for_daemon) return Verdict::held;
     if (is_only_observed(sample, round)) return Verdict::observed;
 
     // 5. Could the sample overwrite a newer value (rule H2), stored or not?

@@ -57,8 +57,9 @@ struct Reordering {
     // The reader may have buffered some of `sent`, which were for a sibling, and deliver them after
     // the later values of other groups.
     bool has_overheard{false};
-    // An entry of `sent` has not given way to a newer value, which has probably come last.
-    bool is_pessimistic{false};
+    // The series of `sent` whose entry has probably not come last: a newer value was sent too, or
+    // a live one has replaced it long after its last transmission.
+    std::set<std::uint64_t> unlikely{};
     // Set by a late ACKNACK: the reader had the values of `sent` before any later sample arrived.
     Arrival sent_through{store::max_arrival};
     // Sources whose own history may have arrived after the newer values of others.

@@ -31,7 +31,7 @@ class RepeatCheck {
         if (!risks_missed && !risks_unheard && follows_other_group()) return true;
         if (daemon_sent_older())
             return (sample_.arrival <= order_.sent_through && !was_replaced_in_outage() &&
-                    !order_.is_pessimistic) ||
+                    !order_.unlikely.contains(series_)) ||
                    !(risks_missed || risks_unheard);
         const bool may_risk_missed = risks_missed || has_disputed_miss();
         if (daemon_may_have_sent_older()) {
@@ -56,7 +56,8 @@ class RepeatCheck {
     // For a sample that needs_repeat() has declined.
     [[nodiscard]] bool is_withheld() const {
         if (!is_exposed()) return false;
-        return ((was_replaced_in_outage() || order_.is_pessimistic) && daemon_sent_older()) ||
+        return ((was_replaced_in_outage() || order_.unlikely.contains(series_)) &&
+                daemon_sent_older()) ||
                ((is_in_interrupted_check() || order_.is_overtaken(sample_)) &&
                 daemon_may_have_sent_older()) ||
                (may_overwrite_unheard(sample_, round_) && writers_may_have_sent_older());
@@ -149,8 +150,7 @@ class RepeatCheck {
             (!order_.is_overtaken(sample_) || is_replay_replaced()))
             return false;
         return rule_.kind != OrderingRule::Kind::log || value_.is_dispose ||
-               order_.has_false_disposes ||
-               instance_has([](const OrderedValue& one) { return one.is_dispose; });
+               order_.has_false_disposes || round_.has_dispose(sample_.instance);
     }
 
     // For a late backlog: whether the daemon's older values are already replaced at the reader.
@@ -250,7 +250,7 @@ bool is_repeat_withheld(const store::ListedSample& sample, const Round& round) {
     const Reordering& order = round.input().reader.doubts.order;
     return sample.instance != 0 &&
            (order.unknown_after < sample.arrival || !order.competing.empty() ||
-            order.is_pessimistic) &&
+            !order.unlikely.empty()) &&
            RepeatCheck(sample, round).is_withheld();
 }
 

@@ -32,11 +32,11 @@ Round Round::followed_by(RoundInput input) const {
 void Round::survey(std::span<const store::ListedSample> page, bool is_own) {
     const bool drops_older = input_.rule.drops_older();
     // A history's reader gets older values too, so values are compared only for these reasons.
-    const bool may_cross = input_.may_have_crossed_values();
-    const bool compares = drops_older || may_cross || input_.repeats_at_once ||
-                          !input_.reader.doubts.empty() || input_.gaps.has_lost_values() ||
-                          input_.gaps.unheard_after != 0 || input_.has_contested_disposes() ||
-                          has_heard_rivals_ || input_.has_misread_writer();
+    const bool compares = drops_older || input_.may_have_crossed_values() ||
+                          input_.repeats_at_once || !input_.reader.doubts.empty() ||
+                          input_.gaps.has_lost_values() || input_.gaps.unheard_after != 0 ||
+                          input_.has_contested_disposes() || has_heard_rivals_ ||
+                          input_.has_misread_writer();
     for (const store::ListedSample& sample : page) {
         count_stored(sample, is_own);
         if (is_own && input_.is_requested && is_value(sample)) contested_.survey(sample, input_);
@@ -51,11 +51,16 @@ void Round::survey(std::span<const store::ListedSample> page, bool is_own) {
             if (writer(source).is_end_noticed_late) note_replayed(sample);
             continue;
         }
-        const OrderedValue value = value_of(sample);
-        newest_.note(sample.instance, value);
-        if (may_cross && last_arrived_[sample.instance].first < sample.arrival)
-            last_arrived_[sample.instance] = {sample.arrival, value};
+        note_value(sample);
     }
+}
+
+void Round::note_value(const store::ListedSample& sample) {
+    const OrderedValue value = value_of(sample);
+    newest_.note(sample.instance, value);
+    if (value.is_dispose && !input_.rule.drops_older()) disposed_.insert(sample.instance);
+    if (input_.may_have_crossed_values() && last_arrived_[sample.instance].first < sample.arrival)
+        last_arrived_[sample.instance] = {sample.arrival, value};
 }
 
 void Round::count_stored(const store::ListedSample& sample, bool is_own) {

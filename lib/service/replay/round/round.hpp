@@ -35,6 +35,7 @@ class Round {
         last_values_.clear();
         last_arrived_.clear();
         misread_disposes_ = {};
+        disposed_.clear();
         chosen_.clear();
     }
 
@@ -82,6 +83,10 @@ class Round {
     [[nodiscard]] bool has_misread_dispose(const store::ListedSample& value) const;
     // Whether the end of its writer has disposed the value's instance, which must stay disposed.
     [[nodiscard]] bool is_write_dispose(const store::ListedSample& sample) const;
+    // In a history: whether the instance has a stored dispose, also one that a value has followed.
+    [[nodiscard]] bool has_dispose(std::uint64_t instance) const {
+        return disposed_.contains(instance);
+    }
     // Whether the store has added the sample at the deletion of its writer.
     [[nodiscard]] bool is_autodispose(const store::ListedSample& sample) const;
     // Whether the round knows a newer value of the sample's instance.
@@ -111,6 +116,7 @@ class Round {
 
   private:
     void count_stored(const store::ListedSample& sample, bool is_own);
+    void note_value(const store::ListedSample& sample);
     void note_replayed(const store::ListedSample& sample);
     void note_numbering(const store::ListedSample& sample);
     void note_known(const Guid& source);
@@ -127,6 +133,7 @@ class Round {
 
     // From the survey.
     NewestValues newest_;
+    std::set<std::uint64_t> disposed_;  // see has_dispose()
     ContestedValues contested_;
     std::map<Guid, HeldSamples> held_;             // of RoundInput::sparse_writers
     std::map<Guid, std::int64_t> stored_of_held_;  // by source; see WriterShare::held

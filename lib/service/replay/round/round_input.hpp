@@ -30,7 +30,7 @@ struct ReaderHistory {
     Arrival left_at{store::max_arrival};
     // The reader still waits for its first round, and has met no writer that has ended unseen.
     bool has_only_first_history{false};
-    bool has_had_round{false};  // in the daemon's last run
+    bool was_served_in_last_run{false};
     // The reader may have samples from their writers, another group or an earlier round.
     bool has_other_input{false};
     std::map<Guid, Receipt> receipts{};  // by source
@@ -65,6 +65,9 @@ struct WriterState {
     std::optional<MonoTime> ended_unseen{};
     bool had_window{false};         // with the reader, when that one was cut off
     bool was_beside_reader{false};  // in that outage or downtime, the writer could reach the reader
+    // The writer is on a remote reader's host, and has sent no goodbye. Unless it is live, an
+    // outage that no probe has seen may have hidden its last sample.
+    bool may_crash_unheard{false};
     // The reader may have the samples that arrived after this one from the writer itself.
     Arrival heard_after{store::max_arrival};
     // The samples up to this arrival are from before the writer restarted its sequence numbers.
@@ -75,9 +78,10 @@ struct WriterState {
     SequenceNumber autodisposes_after{0};
     // At the writer's end, the reader itself disposes the instances of the later arrivals.
     Arrival disposed_after{store::max_arrival};
-    bool has_ended{false};                 // false for a writer that is only silent
-    bool has_earlier_end{false};           // an earlier run of the daemon has seen it end
-    std::size_t host{0};                   // see HostClock
+    bool has_ended{false};        // false for a writer that is only silent
+    bool has_earlier_end{false};  // an earlier run of the daemon has seen it end
+    bool had_end{false};  // in this run or an earlier one, even if the writer is back by now
+    std::size_t host{0};  // see HostClock
     MonoTime last_heard{MonoTime::min()};  // min(): not in this run
     Arrival live_through{0};               // the last arrival at that time
     Overtaken overtaken{};
