@@ -11,10 +11,11 @@ namespace durability::service {
 
 class RestartLoop {
   public:
-    // A publisher with samples ran from `start` to `end`. `name` may be empty.
+    // A publisher with samples ran from `start` to `end`. `name` may be empty. An `end` of min() is
+    // unknown, because the daemon has never heard the publisher.
     void note_run(const std::string& name, MonoTime start, MonoTime end) {
         // Publishers that ran side by side are no loop.
-        if (start <= last_end_) return;
+        if (start <= last_end_ || end == MonoTime::min()) return;
         if (is_over(end)) runs_ = 0;
         if (runs_++ == 0) first_end_ = end;
         last_end_ = end;

@@ -257,9 +257,7 @@ bool SourceTable::on_end(ServedGroup& group,
     last_heard = life.ended = std::max(life.ended, last_heard);
     life.end_order = ++last_order_;
     if (end == Publisher::End::exit) life.probe_order = 0;
-    // A writer that this run has never heard has no time of its end.
-    if (last_heard != MonoTime::min())
-        group.restarts.note_run(ending_of(source).name, life.appeared, last_heard);
+    group.restarts.note_run(ending_of(source).name, life.appeared, last_heard);
     const bool may_have_exited = end == Publisher::End::crash && last_heard < deaf_until_ &&
                                  of(source).location.is_on_this_machine();
     update(source, [&](Publisher& publisher) {

@@ -47,7 +47,7 @@ void EndedProcesses::on_event(const discovery::Spdp& spdp,
 void EndedProcesses::on_lost_by_ingest(const discovery::ParticipantLost& lost) {
     if (lost.reason == discovery::LossReason::disposed && lost.has_unnamed_writers &&
         lost.heard < after(lost.found, Timing::unreachable))
-        last_early_exit_ = lost.heard;
+        last_early_exit_ = std::max(last_early_exit_, lost.heard);
 }
 
 bool EndedProcesses::had_ended(const discovery::Spdp& spdp,

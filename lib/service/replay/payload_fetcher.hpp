@@ -69,8 +69,9 @@ class PayloadFetcher {
     // Whose order of values the reader's round can disturb, in any group of the topic.
     [[nodiscard]] std::vector<Receiver> receivers_of(const Delivery& delivery,
                                                      const LateReader& reader) const;
-    // Removes what has become outdated from `replay`. False: nothing of the sample is left.
+    // Withdraws the reader's unacknowledged values that the live sample has outdated.
     void supersede(Delivery& delivery, const Guid& reader, const LiveSample& live, MonoTime now);
+    // Removes what has become outdated from `replay`. False: nothing of the sample is left.
     [[nodiscard]] bool screen(const Target& to, const Stored& sample, Outgoing& replay) const;
     [[nodiscard]] bool screen_frames(const Target& to,
                                      const Stored& sample,

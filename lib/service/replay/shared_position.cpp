@@ -9,7 +9,7 @@ bool was_served_since(const LateReader& sibling, MonoTime time) {
     return sibling.state == LateReader::State::sending || sibling.delivered > time;
 }
 
-// The reader waits for live writers, or is about to decide again after such a wait.
+// The reader waits for live writers, or must decide again after such a wait or a released round.
 bool is_monitoring(const LateReader& reader) {
     return reader.state == LateReader::State::monitoring ||
            (reader.state == LateReader::State::waiting && reader.has_decided &&
