@@ -301,12 +301,11 @@ class ReaderJudge {
     // The writer has forgotten the daemon in an outage that outlasts the daemon's lease. It then
     // writes across the link, and ends before the daemon's next announcement.
     [[nodiscard]] bool returns_only_to_reader(std::size_t operation) const {
-        constexpr Time daemon_lease = 30s;
         constexpr Time period = 3s;
         const auto hides = [&](const Period& down) {
-            return down.to - down.from > daemon_lease - period &&
-                   model_.record_of_writer(operation).life.overlaps({down.to, down.to}) &&
-                   model_.record_of_writer(operation).life.to < down.to + period;
+            const Period life = model_.record_of_writer(operation).life;
+            return down.from + daemon_lease < down.to && life.from < down.from &&
+                   down.to <= model_.written(operation) && life.to < down.to + period;
         };
         return !reader_.is_remote && model_.writer_of(operation).is_remote &&
                std::ranges::any_of(model_.outcome.link_down, hides);
@@ -1094,11 +1093,12 @@ class ReaderJudge {
                 !model_.may_seem_alive(other, std::max(record_.started, model_.written(operation))))
                 continue;
             if (model_.received(other) == never) return true;
-            // The daemon cannot tell whether the writer went on during an outage.
             // The runs of a program with a persistence GUID are one writer.
             const bool is_same_program = writer.has_persistence_guid() &&
+                                         model_.writer_of(operation).has_persistence_guid() &&
                                          &model_.writer_of(operation) != &writer &&
                                          model_.writer_of(operation).program == writer.program;
+            // The daemon cannot tell whether the writer went on during an outage.
             const bool is_written_beside_reader =
                 other != operation && reader_.is_remote && writer.is_remote &&
                 (is_same_program || model_.instance_of(other) == model_.instance_of(operation));
