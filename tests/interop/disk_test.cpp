@@ -10,6 +10,7 @@
 
 #include <csignal>
 #include <fstream>
+#include <list>
 
 #include <unistd.h>
 
@@ -103,6 +104,28 @@ TEST_CASE("a full disk holds its topics up until there is room again") {
     const std::size_t from = world.daemon().line_count();
     std::filesystem::remove(world.state_directory() / "filler");
     check_healed(world, held, "filling", from);
+}
+
+TEST_CASE("writers are acknowledged after a restart that has lost the ids of their readers") {
+    World world;
+    world.start_daemon();
+    // On a full disk the records stay as they are now, while topics in memory are still served.
+    const std::filesystem::path records = world.state_directory() / "0" / "records.log";
+    const std::filesystem::path before = world.directory() / "records.before";
+    std::filesystem::copy_file(records, before);
+    std::list<Source> sources;
+    for (const char* topic : {"one", "two", "three"})
+        sources.emplace_back(world, topic, Kind::transient, 5, "100");
+    world.kill_daemon();
+    std::filesystem::copy_file(before, records, std::filesystem::copy_options::overwrite_existing);
+
+    world.start_daemon();
+    for (Source& source : sources) {
+        source.write(5);
+        INFO(source.output() << world.daemon().output());
+        CHECK(source.acknowledged(10s));
+    }
+    world.stop_daemon();
 }
 
 TEST_CASE("more writers than file descriptors", "[cpu:50]") {

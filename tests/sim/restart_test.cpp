@@ -4,6 +4,8 @@
 
 #include <catch2/catch.hpp>
 
+#include <cerrno>
+
 namespace restart_test {
 
 using namespace durability;
@@ -102,6 +104,30 @@ TEST_CASE("a writer that goes on while the daemon is away loses nothing") {
             CHECK(reader.numbers_of(writer.guid()) == numbers(1, 25));
         }
     }
+}
+
+TEST_CASE("a writer does not wait for a reader whose entity id was lost on a full disk") {
+    World world;
+    world.start_daemon();
+    world.run(1s);
+    world.files().fail_all(Call::write, ENOSPC);
+    Application& first = world.start_application(vendor::eclipse);
+    world.create_writer(first, {.topic = "first", .durability = DurabilityKind::transient});
+    world.run(200ms);
+    Application& talker = world.start_application(vendor::eclipse);
+    ModelWriter& writer = world.create_writer(talker, {.durability = DurabilityKind::transient});
+    world.run(200ms);
+    world.end_daemon(Ending::killed);
+    world.files().fail_all(Call::write, {});
+    // The next run hands out the entity ids in another order.
+    world.end_application(first, Ending::killed);
+    world.start_daemon();
+    world.run(5s);
+    REQUIRE(writer.matched() == 2);
+
+    world.write(writer, 5);
+    world.run(1s);
+    CHECK(writer.all_acknowledged());
 }
 
 TEST_CASE("what was acknowledged survives a kill at any moment") {
