@@ -65,8 +65,6 @@ struct Tally {
     // Of these, the reader started and the writer ended within one downtime of the daemon. In the
     // other order the daemon would see the same, and would owe the reader these samples.
     std::uint64_t unobserved{0};
-    // Pairs in which a sample came for the first time behind a later one.
-    std::uint64_t disordered{0};
 };
 
 class Schedule {
@@ -135,7 +133,6 @@ class Schedule {
         for (const Listener& listener : listeners_) {
             for (const Talker& talker : talkers_) {
                 ++tally.pairs;
-                if (!is_in_order(*listener.reader, talker.writer->guid())) ++tally.disordered;
                 if (!has_replayed_duplicate(*listener.reader, talker.writer->guid())) continue;
                 ++tally.duplicated;
                 if (talker.ended && was_down(listener.reader->created, *talker.ended))
@@ -447,6 +444,17 @@ class Schedule {
                     cut_off(*talker.application, start));
         });
     }
+    // The daemon went down while a new writer was still discovering its readers, and the writer has
+    // ended before the next run could ask it.
+    [[nodiscard]] bool ends_unconfirmed(const Talker& talker) const {
+        for (std::size_t run = 1; talker.ended && run < starts_.size(); ++run) {
+            const MonoTime down = ended_daemon_[run - 1];
+            if (talker.started <= down && down - talker.started < short_stay &&
+                down <= *talker.ended && *talker.ended <= starts_[run])
+                return true;
+        }
+        return false;
+    }
     [[nodiscard]] static bool lost_after(MonoTime begin, const Talker& talker) {
         return talker.ended && *talker.ended >= begin &&
                *talker.ended - begin < handover_and_margin;
@@ -524,7 +532,7 @@ class Schedule {
         }
         // It was gone before everybody need have met it, or met it again.
         if ((talker.ended && *talker.ended - talker.started < short_stay) ||
-            cut_off(*talker.application, talker.started)) {
+            cut_off(*talker.application, talker.started) || ends_unconfirmed(talker)) {
             return true;
         }
         // It was out of the daemon's reach, which cannot know what writers gave it that ended then,
@@ -610,6 +618,7 @@ class Schedule {
                 if (is_owed && !times.contains(number)) missing += fmt::format("{} ", number);
             }
             if ((twice || !ascending) && !lenient) complaint += "not once and in order; ";
+            if (!is_in_order(reader, guid)) complaint += "a sample first came behind a later one; ";
             if (!missing.empty()) complaint += fmt::format("missing {}; ", missing);
             if (complaint.empty()) continue;
             return fmt::format(
@@ -643,8 +652,8 @@ class Schedule {
     std::set<std::pair<const Guid*, Forgery>> forged_;
 };
 
-// Plays the schedules, and fails when pairs get a duplicate more often than `duplicates` allows, or
-// any pair gets its samples out of order. The rates are of the seeds from 10,000,001.
+// Plays the schedules, and also fails when pairs get a duplicate more often than `duplicates`
+// allows. The rates are of the seeds from 10,000,001.
 template <class Choose>
 void play(std::uint64_t usual, const oracle::Rate& duplicates, const Choose& ingredients_of) {
     Tally tally;
@@ -659,14 +668,12 @@ void play(std::uint64_t usual, const oracle::Rate& duplicates, const Choose& ing
         ++played;
         return complaint;
     });
-    WARN(fmt::format("duplicates: {} of {} pairs, {}, {} of them unobserved; out of order: {}",
+    WARN(fmt::format("duplicates: {} of {} pairs, {}, {} of them unobserved",
                      tally.duplicated,
                      tally.pairs,
                      text_of(duplicated.rate(played)),
-                     tally.unobserved,
-                     tally.disordered));
+                     tally.unobserved));
     CHECK(duplicated.excess(duplicates, played) == "");
-    CHECK(tally.disordered == 0);
 }
 
 }  // namespace
