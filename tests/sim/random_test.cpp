@@ -444,16 +444,17 @@ class Schedule {
                     cut_off(*talker.application, start));
         });
     }
-    // The daemon went down while a new writer was still discovering its readers, and the writer has
-    // ended before the next run could ask it.
+    // The writer has ended, and no run of the daemon has seen it for as long as processes need to
+    // meet.
     [[nodiscard]] bool ends_unconfirmed(const Talker& talker) const {
-        for (std::size_t run = 1; talker.ended && run < starts_.size(); ++run) {
-            const MonoTime down = ended_daemon_[run - 1];
-            if (talker.started <= down && down - talker.started < short_stay &&
-                down <= *talker.ended && *talker.ended <= starts_[run])
-                return true;
+        if (!talker.ended) return false;
+        for (std::size_t run = 0; run < starts_.size(); ++run) {
+            const MonoTime end = run < ended_daemon_.size()
+                                     ? std::min(ended_daemon_[run], *talker.ended)
+                                     : *talker.ended;
+            if (end - std::max(starts_[run], talker.started) >= short_stay) return false;
         }
-        return false;
+        return true;
     }
     [[nodiscard]] static bool lost_after(MonoTime begin, const Talker& talker) {
         return talker.ended && *talker.ended >= begin &&
@@ -531,8 +532,8 @@ class Schedule {
             return true;
         }
         // It was gone before everybody need have met it, or met it again.
-        if ((talker.ended && *talker.ended - talker.started < short_stay) ||
-            cut_off(*talker.application, talker.started) || ends_unconfirmed(talker)) {
+        if ((ends_unconfirmed(talker) && listener.reader->created <= *talker.ended) ||
+            cut_off(*talker.application, talker.started)) {
             return true;
         }
         // It was out of the daemon's reach, which cannot know what writers gave it that ended then,
@@ -680,7 +681,7 @@ void play(std::uint64_t usual, const oracle::Rate& duplicates, const Choose& ing
 
 TEST_CASE("whatever happens, every reader has what it is entitled to, once and in order",
           "[generator]") {
-    play(2'000, {508, 4.1, 1'500}, [](std::uint64_t) { return Ingredients{}; });
+    play(2'000, {744, 4.6, 1'500}, [](std::uint64_t) { return Ingredients{}; });
 }
 
 // Daemon and writer lost within one window; a living writer that was met too late after a restart;
@@ -694,42 +695,42 @@ TEST_CASE("schedules in which a reader once had too little or too much") {
 
 TEST_CASE("and so it is while disks stall, the power fails and what is gone expires",
           "[generator]") {
-    play(500, {485, 5.0, 1'500}, [](std::uint64_t seed) {
+    play(500, {657, 5.3, 1'500}, [](std::uint64_t seed) {
         return Ingredients{.reloads = seed % 2 == 0, .hardships = true};
     });
 }
 
 TEST_CASE("and so it is while the daemon has to become other participants", "[generator]") {
-    play(500, {645, 4.7, 1'500}, [](std::uint64_t) { return Ingredients{.replacements = true}; });
+    play(500, {810, 5.0, 1'500}, [](std::uint64_t) { return Ingredients{.replacements = true}; });
 }
 
 TEST_CASE("and so it is while the store has no room, and has room again", "[generator]") {
-    play(500, {479, 3.8, 1'500}, [](std::uint64_t) { return Ingredients{.fills = true}; });
+    play(500, {661, 4.2, 1'500}, [](std::uint64_t) { return Ingredients{.fills = true}; });
 }
 
 TEST_CASE("and so it is while readers are out of everybody's reach, and back", "[generator]") {
-    play(500, {923, 4.7, 1'500}, [](std::uint64_t) { return Ingredients{.lifts = true}; });
+    play(500, {1'047, 4.9, 1'500}, [](std::uint64_t) { return Ingredients{.lifts = true}; });
 }
 
 TEST_CASE("and so it is while the daemon has no time", "[generator]") {
-    play(500, {461, 4.6, 1'500}, [](std::uint64_t seed) {
+    play(500, {708, 5.0, 1'500}, [](std::uint64_t seed) {
         return Ingredients{.reloads = seed % 4 == 0, .haste = true};
     });
 }
 
 TEST_CASE("and so it is while somebody forges messages", "[generator]") {
-    play(500, {465, 4.6, 1'500}, [](std::uint64_t seed) {
+    play(500, {642, 4.8, 1'500}, [](std::uint64_t seed) {
         return Ingredients{.reloads = seed % 4 == 0, .forgeries = true};
     });
 }
 
 TEST_CASE("and so it is where writers are silent once everything is acknowledged", "[generator]") {
-    play(200, {434, 4.4, 1'500}, [](std::uint64_t) { return Ingredients{.silence = true}; });
+    play(200, {735, 4.9, 1'500}, [](std::uint64_t) { return Ingredients{.silence = true}; });
 }
 
 TEST_CASE("and so it is under DDS Security", "[generator]") {
     const Enclaves enclaves;
-    play(42, {630, 3.8, 200}, [&](std::uint64_t seed) {
+    play(42, {765, 4.0, 200}, [&](std::uint64_t seed) {
         return Ingredients{.reloads = seed % 5 == 0,
                            .replacements = seed % 7 == 0,
                            .lifts = seed % 2 == 0,
@@ -745,7 +746,7 @@ TEST_CASE("a secured schedule in which a retracted reader once returned without 
 }
 
 TEST_CASE("and so it is when several of these come together", "[generator]") {
-    play(500, {483, 4.9, 1'500}, [](std::uint64_t seed) {
+    play(500, {715, 5.3, 1'500}, [](std::uint64_t seed) {
         return Ingredients{.reloads = seed % 2 == 0,
                            .replacements = seed % 3 != 0,
                            .fills = seed % 5 < 3,
