@@ -332,7 +332,6 @@ void Participant::on(const wire::Heartbeat& heartbeat,
                      MonoTime now) {
     if (is_taken_by_discovery(heartbeat, state, now)) return;
     const Guid writer{state.source, heartbeat.writer};
-    echo_addressed_reader(writer, heartbeat);
     if (!echoes_.empty()) answer_for_echoes(writer, heartbeat);
     IngestReader* reader = reader_of(writer);
     if (reader == nullptr) {

@@ -414,10 +414,6 @@ class Participant {
     void on(const wire::NackFrag& nack_frag, const wire::ReceiverState& state, MonoTime now);
     [[nodiscard]] Source* source_of(const Guid& writer);
     [[nodiscard]] IngestReader* reader_of(const Guid& writer);
-    void add_echo(EntityId reader, const Guid& writer, rtps::DestinationPtr destination);
-    // A writer that addresses another reader id than its own reader's waits for that one too. An
-    // earlier run may have announced the id without being able to record it, as on a full disk.
-    void echo_addressed_reader(const Guid& writer, const wire::Heartbeat& heartbeat);
     void answer_for_echoes(const Guid& writer, const wire::Heartbeat& heartbeat);
     void acknowledge(const Guid& writer, Echo& echo, SequenceNumber through);
     // A writer that was refused matches readers of ours all the same. It never waits for them.

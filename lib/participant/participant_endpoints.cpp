@@ -209,27 +209,7 @@ void Participant::match_echo(EntityId reader, const discovery::EndpointData& wri
         source != writers_.end() && source->second.reader == &entry->second)
         return;
     share_keys(reader, writer.guid);
-    add_echo(reader, writer.guid, std::move(destination));
-}
-
-void Participant::echo_addressed_reader(const Guid& writer, const wire::Heartbeat& heartbeat) {
-    // The reader id of a HEARTBEAT is the peer's choice, and must not let the list grow for ever.
-    constexpr std::size_t most_echoes = 8;
-    if (heartbeat.final || !heartbeat.reader.is_reader()) return;
-    const IngestReader* const reader = reader_of(writer);
-    if (reader == nullptr || !reader->reliable || heartbeat.reader == reader->data.guid.entity)
-        return;
-    const auto aliases = aliases_.ids_for(reader->data.guid.entity, writer.prefix);
-    if (std::ranges::find(aliases, heartbeat.reader) != aliases.end()) return;
-    const auto known = echoes_.find(writer);
-    if (known != echoes_.end() && known->second.readers.size() >= most_echoes) return;
-    const discovery::EndpointData* const data = sedp_.find_writer(writer);
-    if (auto destination = data == nullptr ? nullptr : destination_of(*data))
-        add_echo(heartbeat.reader, writer, std::move(destination));
-}
-
-void Participant::add_echo(EntityId reader, const Guid& writer, rtps::DestinationPtr destination) {
-    const auto [known, is_new] = echoes_.try_emplace(writer);
+    const auto [known, is_new] = echoes_.try_emplace(writer.guid);
     Echo& echo = known->second;
     if (is_new) echo.count = options_.first_count;
     echo.destination = std::move(destination);

@@ -106,25 +106,39 @@ TEST_CASE("a full disk holds its topics up until there is room again") {
     check_healed(world, held, "filling", from);
 }
 
-TEST_CASE("writers are acknowledged after a restart that has lost the ids of their readers") {
-    World world;
+TEST_CASE("writers that have started on a full disk are acknowledged after a restart") {
+    World world("", std::string(no_reserve) + "network_lease: 3s\n");
+    const SmallDisk disk(world.state_directory(), 8UL << 20U);
+    if (!disk.mounted()) return;
     world.start_daemon();
-    // On a full disk the records stay as they are now, while topics in memory are still served.
-    const std::filesystem::path records = world.state_directory() / "0" / "records.log";
-    const std::filesystem::path before = world.directory() / "records.before";
-    std::filesystem::copy_file(records, before);
+    const Source on_disk(world, "disk", Kind::persistent, 5, "100");
+    fill(world.state_directory() / "filler");
+    // The records of these topics exceed the last block of records.log.
+    const auto topic = [](int number) { return fmt::format("t{}{:_>200}", number, ""); };
+    constexpr int topics = 12;
     std::list<Source> sources;
-    for (const char* topic : {"one", "two", "three"})
-        sources.emplace_back(world, topic, Kind::transient, 5, "100");
+    for (int number = 0; number < topics; ++number)
+        sources.emplace_back(world, topic(number), Kind::transient, 5, "100");
     world.kill_daemon();
-    std::filesystem::copy_file(before, records, std::filesystem::copy_options::overwrite_existing);
+    SECTION("the disk stays full") {}
+    SECTION("the disk has room again") {
+        std::filesystem::remove(world.state_directory() / "filler");
+    }
+    for (Source& source : sources)
+        source.write(5);
 
     world.start_daemon();
-    for (Source& source : sources) {
-        source.write(5);
-        INFO(source.output() << world.daemon().output());
-        CHECK(source.acknowledged(10s));
-    }
+    CHECK(world.daemon().wait_line("event=IdentityReplaced", 0ms).has_value());
+    for (Source& source : sources)
+        REQUIRE(source.acknowledged(15s));
+    CHECK(late_flaws(world, topic(topics - 1), 10) == "");
+    CHECK(late_flaws(world, "disk", 5) == "");
+
+    // Once the records are stored, a restart keeps the identity again.
+    std::filesystem::remove(world.state_directory() / "filler");
+    world.stop_daemon();
+    world.start_daemon();
+    CHECK_FALSE(world.daemon().wait_line("event=IdentityReplaced", 0ms).has_value());
     world.stop_daemon();
 }
 

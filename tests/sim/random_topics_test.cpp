@@ -100,10 +100,7 @@ class TopicSchedule {
         EndpointChoice choice;
         choice.topic = fmt::format("{} {}", below(2) == 0 ? "passing" : "lasting", talkers_.size());
         // Cyclone DDS, TRANSIENT: what it holds for a reader of ours that goes is lost.
-        if (!fast && is_gentle_) {
-            choice.durability = DurabilityKind::transient;
-            free_disk();
-        }
+        if (!fast && is_gentle_) choice.durability = DurabilityKind::transient;
         Application& application =
             world_.start_application(fast ? vendor::eprosima : vendor::eclipse);
         talkers_.push_back(
@@ -124,14 +121,8 @@ class TopicSchedule {
                                           below(2) == 0 ? Ending::farewell : Ending::killed);
         }
     }
-    // A full disk holds up no topic that lies in memory. A daemon that is killed then may have
-    // forgotten under which name such a topic's writer knows it.
     void fill_disk() {
-        const bool is_any_new = std::ranges::any_of(talkers_, [](const Talker& talker) {
-            return talker.writer->data().qos.durability == DurabilityKind::transient &&
-                   talker.lives && talker.writer->matched() == 0;
-        });
-        if (world_.has_daemon() && !is_any_new) world_.files().fail_all(Call::write, ENOSPC);
+        if (world_.has_daemon()) world_.files().fail_all(Call::write, ENOSPC);
     }
     void free_disk() { world_.files().fail_all(Call::write, {}); }
     void end_daemon() {

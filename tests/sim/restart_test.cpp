@@ -106,7 +106,7 @@ TEST_CASE("a writer that goes on while the daemon is away loses nothing") {
     }
 }
 
-TEST_CASE("a writer does not wait for a reader whose entity id was lost on a full disk") {
+TEST_CASE("a writer does not wait for ever for a reader whose id a full disk has not taken") {
     World world;
     world.start_daemon();
     world.run(1s);
@@ -121,12 +121,11 @@ TEST_CASE("a writer does not wait for a reader whose entity id was lost on a ful
     world.files().fail_all(Call::write, {});
     // The next run hands out the entity ids in another order.
     world.end_application(first, Ending::killed);
-    world.start_daemon();
-    world.run(5s);
-    REQUIRE(writer.matched() == 2);
-
     world.write(writer, 5);
-    world.run(1s);
+    world.start_daemon();
+    CHECK(world.run_until_kept(writer, 5s));
+    world.run(35s);
+    CHECK(writer.matched() == 1);
     CHECK(writer.all_acknowledged());
 }
 

@@ -126,6 +126,8 @@ SimDaemon& World::start_daemon(std::size_t which) {
     while (hosts_.size() <= which)
         add_host();
     Host& host = *hosts_[which];
+    // The simulated daemon does not store its identity, which this marker makes void.
+    if (std::ranges::count(host.files.files(), "/run/0/unsaved-ids") != 0) move_daemon(which);
     for (const service::Side side : {service::Side::ingest, service::Side::replay}) {
         const Locator& own = host.addresses.locators[side];
         if (host.address != 0) {

@@ -32,6 +32,7 @@ inline constexpr std::string_view merging = "merging";    // see fallback_merge.
 inline constexpr std::string_view lease = "lease";
 inline constexpr std::string_view records = "records.log";
 inline constexpr std::string_view recent = "recent.log";
+inline constexpr std::string_view unsaved_ids = "unsaved-ids";  // see record_file.hpp
 inline constexpr std::string_view meta = "meta";
 inline constexpr std::string_view checkpoint = "checkpoint";
 inline constexpr std::string_view incomplete = "incomplete";  // see folder_copy.hpp

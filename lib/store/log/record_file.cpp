@@ -21,6 +21,11 @@ std::uint64_t size_of(const RecordFile::Key& key, const Buffer& value) {
     return frame_size(8 + key.second.size() + value.size());
 }
 
+bool is_announced_id(const RecordFile::Key& key) {
+    const auto type = record_type(key.first, key.second);
+    return type == RecordType::participant || type == RecordType::entity;
+}
+
 }  // namespace
 
 OnFrame record_sink(RecordFile::Table& table) {
@@ -83,6 +88,26 @@ Result<ScanResult> RecordFile::open(FileSystem& files, const std::string& folder
     return scan;
 }
 
+void RecordFile::guard_identity(std::string marker) {
+    marker_ = std::move(marker);
+    has_marker_ = files_->open(marker_, OpenMode::read_only).has_value();
+    if (!has_marker_) return;
+    for (const auto& [key, value] : table_) {
+        if (record_type(key.first, key.second) == RecordType::participant)
+            std::ignore = set(key.first, key.second, {});
+    }
+    if (!broken_) remove_marker();
+}
+
+void RecordFile::create_marker() {
+    if (!has_marker_ && !marker_.empty())
+        has_marker_ = files_->open(marker_, OpenMode::create).has_value();
+}
+
+void RecordFile::remove_marker() {
+    if (has_marker_) has_marker_ = !files_->remove(marker_);
+}
+
 void RecordFile::on_synced(std::uint64_t size) {
     dirty_ = dirty_ && size != size_;
     if (broken_) return;
@@ -110,8 +135,11 @@ Status RecordFile::set(RecordKind kind, Buffer key, Buffer value) {
     live_ += size_of(name, value);
     Buffer frame;
     encode_record(kind, name.second, ByteView(value), frame);
+    const bool is_id = is_announced_id(name);
     table_.insert_or_assign(std::move(name), std::move(value));
-    return write(std::move(frame));
+    Status written = write(std::move(frame));
+    if (broken_ && is_id) create_marker();
+    return written;
 }
 
 Status RecordFile::erase(RecordKind kind, const Buffer& key) {
@@ -177,6 +205,7 @@ Status RecordFile::adopt_rewrite(const Status& outcome) {
     salt_ = new_salt_;
     size_ = new_size_ + since_.size();
     broken_ = held_ = false;
+    remove_marker();
     return {};
 }
 

@@ -31,6 +31,10 @@ class RecordFile {
     // Reads the file in `folder`, and cuts a torn tail. After an error, or any other verdict than
     // clean and torn, the table is empty, and the next sync replaces the file.
     Result<ScanResult> open(FileSystem& files, const std::string& folder);
+    // After open(). The empty file `marker` exists while the records on disk lack a GUID prefix or
+    // an entity id that peers may know. If an earlier run has left it, the stored identity becomes
+    // void: peers would wait for readers that this run does not know.
+    void guard_identity(std::string marker);
 
     [[nodiscard]] const Table& table() const { return table_; }
     [[nodiscard]] std::string path() const { return join(folder_, layout::records); }
@@ -75,6 +79,8 @@ class RecordFile {
     Status rewrite();
     // Continues in the rewritten file, if `outcome` says that it has its name.
     Status adopt_rewrite(const Status& outcome);
+    void create_marker();
+    void remove_marker();
 
     FileSystem* files_{nullptr};
     std::string folder_;
@@ -89,7 +95,9 @@ class RecordFile {
     bool rewriting_{false};
     std::uint32_t new_salt_{0};
     std::uint64_t new_size_{0};
-    Buffer since_;  // frames that the file being written does not have, without salt
+    Buffer since_;        // frames that the file being written does not have, without salt
+    std::string marker_;  // empty without guard_identity()
+    bool has_marker_{false};
 };
 
 // Applies record frames to a table, which ends with the last value of each key.

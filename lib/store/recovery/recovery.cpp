@@ -79,7 +79,7 @@ MetaSearch search_segments(const RecoveryParts& store,
 // A file that the store keeps beside the group folders.
 bool is_domain_file(std::string_view name) {
     return name == layout::lease || name == layout::records || name == layout::recent ||
-           is_set_aside(name) || is_leftover(name);
+           name == layout::unsaved_ids || is_set_aside(name) || is_leftover(name);
 }
 
 }  // namespace
@@ -88,6 +88,8 @@ Status Recovery::recover(const Progress& progress, Out& out) {
     if (auto done = formats_.survey(segments_.is_read_only(), out); !done) return done;
     if (!segments_.is_read_only()) {
         if (auto done = recover_records(out); !done) return done;
+        if (!options_.memory_directory.empty())
+            records_.guard_identity(join(options_.memory_directory, layout::unsaved_ids));
         const auto on_unreadable = [&](const Error& error) {
             std::ignore = leave_folder(options_.disk_directory, error, out);
         };
