@@ -232,6 +232,7 @@ TEST_CASE("robot days: rare situations of kept topics beyond the usual seeds", "
         {"a reader meets a writer that ends, both while the daemon is down", 3396},
         {"a purged writer returns from an outage with a delayed transform", 3724},
         {"a daemon restarts during a network partition", 3808},
+        {"a subscriber starts beside a VOLATILE one just after two daemons' partition", 777226474},
         {"a remote reader meets a writer that crashes, both while the daemon is down", 6111},
         {"a repeat is due while a sibling reader waits for a live writer", 6954},
         {"a repeat is held for a sibling, which then has to decide again", 947244471},

@@ -1,5 +1,6 @@
 #include "service/replication/peer_session.hpp"
 
+#include "discovery/endpoint_location.hpp"
 #include "discovery/matching.hpp"
 #include "service/replay/replay.hpp"
 #include "service/replication/live_writers.hpp"
@@ -21,6 +22,26 @@ void PeerSession::fetch(const std::string& topic, MonoTime due) {
 void PeerSession::on_listed(const store::SamplesListed& listed) {
     for (auto& [topic, fetch] : fetches_)
         fetch.on_listed(listed);
+}
+
+void PeerSession::on_reader_found(const discovery::EndpointData& reader, MonoTime now) {
+    if (reader.qos.durability == DurabilityKind::volatile_ ||
+        parts_.context.groups.of_topic(reader.topic).empty())
+        return;
+    watch_silence();
+    const discovery::Spdp& spdp = parts_.replay_side.spdp();
+    const Location there = spdp.location_of(peer_);
+    // A reader on the peer's host may be the first sign that the link has returned.
+    const bool may_be_back = now > after(heard_, Timing::peer_silence) && !there.is_local &&
+                             discovery::have_same_host(there, discovery::location_of(spdp, reader));
+    if (may_be_back || now < after(returned_, Timing::periodic_repair)) fetch(reader.topic, now);
+}
+
+void PeerSession::watch_silence() {
+    const discovery::RemoteParticipant* const remote = parts_.replay_side.spdp().find(peer_);
+    if (remote == nullptr) return;
+    if (remote->heard > after(heard_, Timing::peer_silence)) returned_ = remote->heard;
+    heard_ = std::max(heard_, remote->heard);
 }
 
 void PeerSession::list_topics(MonoTime due) {
@@ -146,6 +167,7 @@ std::vector<SyncReply> PeerSession::serve_requests(MonoTime now) {
 }
 
 bool PeerSession::step(const SyncMessage& own, Now now) {
+    watch_silence();
     read_message(own.run, now);
     // A delayed announcement can bring the writer back, and its claims would outrank a standby.
     for (const Guid& writer : missed_exits_)

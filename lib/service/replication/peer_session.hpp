@@ -11,12 +11,15 @@ class PeerSession {
   public:
     // `peer` is that daemon's replay participant.
     PeerSession(const DomainParts& parts, GuidPrefix peer, std::uint64_t run, MonoTime now)
-        : parts_(parts), peer_(peer), run_(run), began_(now) {}
+        : parts_(parts), peer_(peer), run_(run), began_(now), heard_(now) {}
 
     void fetch(const std::string& topic, MonoTime due);
     // Fetches each topic for which the peer has a replay writer.
     void list_topics(MonoTime due);
     void on_listed(const store::SamplesListed& listed);
+    // After an outage, the peer's list of changes may arrive later than a new reader. So the
+    // reader's topic is fetched first.
+    void on_reader_found(const discovery::EndpointData& reader, MonoTime now);
     // Moves fetches and requests on, and sends the message if it has changed. `own` has the fields
     // that are the same for all peers. Returns whether a fetch has ended.
     bool step(const SyncMessage& own, Now now);
@@ -38,6 +41,7 @@ class PeerSession {
   private:
     // Since when the topic's oldest unfinished fetch is due. max(): there is none.
     [[nodiscard]] MonoTime due_since(const std::string& topic) const;
+    void watch_silence();
     void read_message(std::uint64_t own_run, Now now);
     void on_message(SyncMessage message, MonoTime now);
     bool step_fetches(Now now);
@@ -60,6 +64,8 @@ class PeerSession {
     GuidPrefix peer_;
     std::uint64_t run_;
     MonoTime began_;
+    MonoTime heard_;                      // as of the last step
+    MonoTime returned_{MonoTime::min()};  // from the peer's last silence
     Buffer last_read_;
     std::optional<SyncMessage> received_;
     std::optional<SyncMessage> sent_;

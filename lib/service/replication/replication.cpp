@@ -30,6 +30,9 @@ void Replication::on_event(const participant::ParticipantEvent& event, MonoTime 
         if (session != sessions_.end() &&
             parts_.context.groups.of_topic(writer->data.topic).empty())
             session->second.fetch(writer->data.topic, now);
+    } else if (const auto* reader = std::get_if<discovery::ReaderFound>(&event)) {
+        for (auto& [peer, session] : sessions_)
+            session.on_reader_found(reader->data, now);
     }
 }
 
