@@ -229,6 +229,16 @@ void ReaderProgress::forget_numbers(EntityId writer) {
     }
 }
 
+void ReaderProgress::forget_doubts(EntityId writer, const std::set<Guid>& sources) {
+    const auto is_gone = [&](const auto& doubt) { return sources.contains(doubt.first); };
+    for (auto& [key, process] : of_writer(processes_, writer)) {
+        std::size_t forgotten = 0;
+        for (auto& [reader, covered] : process.readers)
+            forgotten += std::erase_if(covered.unconfirmed, is_gone);
+        if (forgotten != 0) save(key);
+    }
+}
+
 bool ReaderProgress::has_readers(EntityId writer) const {
     return std::ranges::any_of(of_writer(processes_, writer),
                                [](const auto& entry) { return !entry.second.readers.empty(); });

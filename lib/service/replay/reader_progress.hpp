@@ -12,6 +12,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <vector>
 
@@ -85,6 +86,9 @@ class ReaderProgress {
 
     void copy_writer(EntityId from, EntityId to);
     void forget_numbers(EntityId writer);
+    // For ended sources without samples. A later group would take a source that a record names for
+    // a writer that has vanished unheard.
+    void forget_doubts(EntityId writer, const std::set<Guid>& sources);
     [[nodiscard]] bool has_readers(EntityId writer) const;
     // Whether a reader is away that may have values of writers that were cut off with it.
     [[nodiscard]] bool has_cut_off_writers(EntityId writer) const;
