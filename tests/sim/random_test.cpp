@@ -456,6 +456,16 @@ class Schedule {
         }
         return true;
     }
+    // The reader existed at a writer's end. In a Cyclone DDS process, the resend to such a reader
+    // also reaches one that starts just afterwards.
+    [[nodiscard]] bool may_get_resend(const Listener& listener, MonoTime end) const {
+        const bool shares = listener.reader->data.vendor == vendor::eclipse &&
+                            listener.reader->created - end < handover_and_margin;
+        return std::ranges::any_of(listeners_, [&](const Listener& one) {
+            return one.reader->created <= end &&
+                   (&one == &listener || (shares && one.application == listener.application));
+        });
+    }
     [[nodiscard]] static bool lost_after(MonoTime begin, const Talker& talker) {
         return talker.ended && *talker.ended >= begin &&
                *talker.ended - begin < handover_and_margin;
@@ -532,7 +542,7 @@ class Schedule {
             return true;
         }
         // It was gone before everybody need have met it, or met it again.
-        if ((ends_unconfirmed(talker) && listener.reader->created <= *talker.ended) ||
+        if ((ends_unconfirmed(talker) && may_get_resend(listener, *talker.ended)) ||
             cut_off(*talker.application, talker.started)) {
             return true;
         }
