@@ -88,6 +88,8 @@ void add_skipped(const store::ListedSample& sample,
     if (verdict != Verdict::live_writer) return;
     const Guid& sender = *round.live_sender(sample);
     if (const WriterShare* share = input.share(sender); share != nullptr && share->is_sent) return;
+    // An open tail is sent in its writer's place without another verdict.
+    if (may_overwrite_missed(sample, round)) return;
     decision.promised[sender].add(arrivals_of(sample));
     decision.promised_octets += sample.payload_size;
 }
