@@ -99,6 +99,16 @@ bool may_have_autodisposed(const ReaderScope& scope) {
     });
 }
 
+// Whether the reader was matched with an autodisposing writer whose end the daemon has not seen.
+// If its samples are back only as another daemon's copies, it may be live and still undiscovered.
+bool may_miss_autodisposer(const ReaderScope& scope) {
+    return std::ranges::any_of(scope.reader.settling.autodisposing(), [&](const auto& entry) {
+        if (!scope.group.authors.contains(entry.first)) return false;
+        const WriterState state = scope.facts.writer_state(scope.group, entry.first, scope.reader);
+        return state.has_ended && (state.is_copy || state.ended_unseen);
+    });
+}
+
 // Until when writers that were live before a restart or an outage may be discovered again.
 MonoTime known_writers_until(const ReaderScope& scope) {
     const LateReader& reader = scope.reader;
@@ -115,6 +125,8 @@ MonoTime known_writers_until(const ReaderScope& scope) {
             std::max(until, after(std::max(reader.present_since, reader.created_before), search));
     // An autodisposing writer that is only behind the reader's link must not be taken for ended.
     if (!reader.settling.autodisposing().empty()) until = std::max(until, reader.link_settles);
+    if (may_miss_autodisposer(scope))
+        until = std::max(until, after(scope.group.opened, Timing::periodic_repair));
     // A reader seems confined until its next multicast, and may have a remote writer's value, from
     // that writer or from another daemon.
     if (reader.precedes_daemon && reader.location.is_confined && has_remote_value(scope))

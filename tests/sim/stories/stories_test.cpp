@@ -268,8 +268,9 @@ TEST_CASE("stories: races that few seeds have") {
         4495,  // a moved writer's old samples arrive after another group's, and the host reboots
         5138,  // a daemon misses the owner's goodbye, and a delayed announcement revives that owner
         5354,  // a writer crashes unheard, and the daemon that has vouched for it restarts
-        900681,  // a reader starts just after the crash of a writer with autodispose
-        910248,  // a new primary's samples arrive as copies beside a live standby
+        900681,     // a reader starts just after the crash of a writer with autodispose
+        910248,     // a new primary's samples arrive as copies beside a live standby
+        605929106,  // a rebooted daemon has copies of a writer with autodispose before it finds it
     });
     check_stories(
         {
