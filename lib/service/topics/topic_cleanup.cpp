@@ -140,14 +140,20 @@ void TopicManager::remove_unneeded(const store::EmptyGroups& empty, Now now) {
         const bool is_vacated = ingest_.moves().take_vacated(key) && group != nullptr;
         // Writers of the previous run may still return. The next sweep lists the group again.
         if (absent_due_ != MonoTime::max() && !is_vacated) continue;
-        const EntityId replay_writer =
-            group != nullptr ? group->replay.guid.entity : entity::unknown;
-        const std::set<Guid> authors = group != nullptr ? group->authors : std::set<Guid>{};
-        remove_empty(key, ServeVerdict::serve, now);
-        // A vacated group's samples are in another group now.
-        if (!is_vacated) replay_.progress().forget_doubts(replay_writer, authors);
-        if (is_vacated) replay_.writers().retract(writer_name(key), replay_writer, now.mono);
         is_any_gone = true;
+        if (group == nullptr) {
+            remove_empty(key, ServeVerdict::serve, now);
+            continue;
+        }
+        const EntityId replay_writer = group->replay.guid.entity;
+        const std::set<Guid> authors = group->authors;
+        remove_empty(key, ServeVerdict::serve, now);
+        // A vacated group's samples are in another group now, so the doubts about them remain.
+        if (is_vacated) {
+            replay_.writers().retract(writer_name(key), replay_writer, now.mono);
+        } else {
+            replay_.progress().forget_doubts(replay_writer, authors);
+        }
     }
     if (!is_any_gone) return;
     std::vector<ServedGroup*> alone;
