@@ -108,7 +108,10 @@ void Settling::restore_group(const ReaderScope& scope,
         scope.progress.find({group.replay.guid.entity, process}, reader.data.guid);
     const bool is_back = reader.was_served_before() || reader.was_cut_off;
     const Covered known = record != nullptr && is_back ? *record : Covered{};
-    has_record_ = has_record_ || record != nullptr;
+    // A group that has matched the reader just before this one has written its record itself.
+    const bool is_only_matched = record != nullptr && record->awaits_first_round() &&
+                                 !reader.is_just_found && &group != &scope.group;
+    has_record_ = has_record_ || (record != nullptr && !is_only_matched);
     autodisposing_.insert(known.autodisposing.begin(), known.autodisposing.end());
     restore_order(scope, known);
     for (const Guid& source : group.authors)
