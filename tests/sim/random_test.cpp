@@ -70,7 +70,11 @@ struct Tally {
 class Schedule {
   public:
     explicit Schedule(std::uint64_t seed, Ingredients ingredients = {})
-        : random_(seed), added_(~seed), with_(ingredients), world_(seed, conditions()) {
+        : random_(seed),
+          added_(~seed),
+          with_(ingredients),
+          link_(conditions()),
+          world_(seed, link_) {
         if (added_() % 4 == 0) {
             // A few samples out of order, of all writers together.
             world_.config.limits.buffers = 6'000;
@@ -528,12 +532,23 @@ class Schedule {
         return (vendor == dust_dds || vendor == rust_dds) &&
                std::ranges::any_of(starts_, hides_history);
     }
+    // Packet loss can take four probes in a row, which looks like an outage of the reader. A writer
+    // that ends within 4 s cannot repair that, so the daemon resends the samples of that time.
+    [[nodiscard]] bool may_follow_lost_probes(const AppReader& reader, const Talker& talker) const {
+        if (link_.loss == 0 || !talker.ended || *talker.ended < reader.created) return false;
+        return std::ranges::all_of(talker.writer->written(), [&](const auto& written) {
+            const SampleId id{talker.writer->guid(), SequenceNumber{written.first}};
+            return *talker.ended - written.second < 4s ||
+                   std::ranges::count(reader.received, id, &Delivered::id) < 2;
+        });
+    }
     // Then that writer's samples may come twice; at readers of one Cyclone DDS process, where what
     // is sent to one reaches the others, also those of others, and to readers that come while
     // another one's window is not over.
     [[nodiscard]] bool duplicates_allowed(const Listener& listener, const Talker& talker) const {
         if (in_window(*listener.reader, talker) ||
-            is_silent_since_restart(*listener.reader, talker))
+            is_silent_since_restart(*listener.reader, talker) ||
+            may_follow_lost_probes(*listener.reader, talker))
             return true;
         // Writers that live meet it anew, and send it their history again.
         if (std::ranges::any_of(cuts_, [&](const Cut& cut) {
@@ -651,6 +666,7 @@ class Schedule {
     Ingredients with_;
     bool withdrawn_{false};  // by the rules in force
     std::string lost_;       // after power cuts
+    LinkConditions link_;
     World world_;
     std::vector<Talker> talkers_;
     std::vector<Application*> applications_;
@@ -720,6 +736,13 @@ TEST_CASE("and so it is while the store has no room, and has room again", "[gene
 
 TEST_CASE("and so it is while readers are out of everybody's reach, and back", "[generator]") {
     play(500, {1'047, 4.9, 1'500}, [](std::uint64_t) { return Ingredients{.lifts = true}; });
+}
+
+TEST_CASE("schedules in which lost probes look like an outage just before a writer's end") {
+    for (const std::uint64_t seed : {605'929'200U, 605'929'311U}) {
+        INFO("DURABILITYD_SIM_SEED=" << seed);
+        CHECK(Schedule(seed, {.lifts = true}).run() == "");
+    }
 }
 
 TEST_CASE("and so it is while the daemon has no time", "[generator]") {
