@@ -38,7 +38,9 @@ StatefulReader::Writer::Writer(const Guid& guid,
             limits.reorder_samples_per_writer,
             limits.absent_ranges_per_writer),
       destination(std::move(to)),
-      options(match) {}
+      options(match) {
+    if (match.has_just_written) proxy.expect_late_heartbeat();
+}
 
 StatefulReader::StatefulReader(EntityId own,
                                ReaderOptions options,

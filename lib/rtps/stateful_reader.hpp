@@ -70,6 +70,8 @@ struct MatchOptions {
     SequenceNumber resume_after{0};
     // The reader existed before a restart, and the writer may know it (fact sheet 12.3).
     bool expects_resume{false};
+    // The writer has just written `resume_after`, so an earlier HEARTBEAT may still be on its way.
+    bool has_just_written{false};
 };
 
 struct WriterStatus {

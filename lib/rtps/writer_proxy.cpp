@@ -95,7 +95,7 @@ void WriterProxy::watch_for_restart(SequenceNumber last, MonoTime now) {
         return;
     }
     if (!low_since_) low_since_ = now;
-    const bool at_once = !heartbeat_seen_ && last < resume_after_;
+    const bool at_once = !heartbeat_seen_ && !expects_late_heartbeat_ && last < resume_after_;
     if (at_once || now - *low_since_ >= any_count_after) numbering_restarted_ = true;
 }
 

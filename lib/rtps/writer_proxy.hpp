@@ -64,6 +64,9 @@ class WriterProxy {
         low_since_.reset();
         dropped_from_ = committed_;
     }
+    // DATA from before the match may have overtaken the first HEARTBEAT, which then shows no
+    // restart.
+    void expect_late_heartbeat() { expects_late_heartbeat_ = true; }
     [[nodiscard]] std::size_t ahead_count() const { return ahead_.all().size(); }
     [[nodiscard]] std::uint64_t lost() const { return lost_; }
 
@@ -130,6 +133,7 @@ class WriterProxy {
     SequenceNumber heartbeat_last_{0};
     SequenceNumber highest_data_{0};
     bool heartbeat_seen_{false};
+    bool expects_late_heartbeat_{false};
     bool numbering_restarted_{false};
     // The writer may name numbers below this one without having restarted.
     SequenceNumber dropped_from_{0};

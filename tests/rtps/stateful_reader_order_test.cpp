@@ -129,6 +129,17 @@ TEST_CASE("a HEARTBEAT overtaken by DATA is no restart, one that keeps saying so
     CHECK(r.status().numbering_restarted);
 }
 
+TEST_CASE("a writer that has just written shows a restart only by HEARTBEATs over 500 ms") {
+    ReaderUnderTest r({}, {.resume_after = sn(10), .has_just_written = true});
+    r.heartbeat(1, 9);
+    CHECK_FALSE(r.status().numbering_restarted);
+    r.data(10);
+    CHECK(r.delivered().empty());
+    r.now += 600ms;
+    r.heartbeat(1, 3);
+    CHECK(r.status().numbering_restarted);
+}
+
 TEST_CASE("a writer that has dropped what it wrote last is acknowledged on") {
     ReaderUnderTest r;
     for (std::int64_t number = 1; number <= 6; ++number)

@@ -79,6 +79,12 @@ struct SourceWriter {
         return source != data.guid && data.created.valid() && written.valid() &&
                written < data.created;
     }
+    // Whether this endpoint has written a sample with that timestamp a moment ago. An earlier
+    // endpoint with the same GUID has not, even if the clock was set back since.
+    [[nodiscard]] bool has_just_written(Timestamp written, WallTime now) const {
+        return data.created.valid() && written.valid() && data.created <= written &&
+               std::chrono::abs(now - to_wall_time(written)) < Timing::unreachable;
+    }
 };
 
 // What is known of a group's type, and what that is good for.

@@ -297,8 +297,11 @@ const discovery::EndpointData* WriterTable::on_resumed(const store::WriterResume
             IncarnationCheck(with_earlier_runs(resumed, group, writer.source),
                              is_exclusive ? writer.data.created : invalid_timestamp));
     }
-    match(
-        group, writer, is_relayed || is_checked ? SequenceNumber{} : resumed.writer.last_safe, now);
+    match(group,
+          writer,
+          {.resume_after = is_relayed || is_checked ? SequenceNumber{} : resumed.writer.last_safe,
+           .has_just_written = writer.has_just_written(resumed.writer.last_written, now.wall)},
+          now);
     if (sources_.is_listed_after_crash(writer.data, participant_.spdp()))
         participant_.probe_writer(writer.data.guid, now.mono);
     return &writer.data;
@@ -306,14 +309,12 @@ const discovery::EndpointData* WriterTable::on_resumed(const store::WriterResume
 
 void WriterTable::match(ServedGroup& group,
                         SourceWriter& writer,
-                        SequenceNumber last_safe,
+                        const rtps::MatchOptions& options,
                         Now now) {
     writer.ingest_reader = parts_.readers.reader_for(group, writer.data);
     unmatched_.on_matched(writer.data.guid);
-    writer.sets = WriterSets{last_safe};
+    writer.sets = WriterSets{options.resume_after};
     sets_.add_writer(writer.data);
-    rtps::MatchOptions options;
-    options.resume_after = last_safe;
     participant_.match_writer(writer.ingest_reader, writer.data, options, now.mono);
     writer.largest_sample = sample_limit(context_.config.limits, group).bytes;
     participant_.limit_samples(writer.data.guid, writer.largest_sample);
@@ -334,7 +335,7 @@ void WriterTable::follow_sample_limit(ServedGroup& group, Now now) {
             continue;
         group.lacks_newest = false;
         participant_.unmatch_writer(guid, true);
-        match(group, writer, previous(status->received), now);
+        match(group, writer, {.resume_after = previous(status->received)}, now);
     }
 }
 
