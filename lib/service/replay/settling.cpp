@@ -195,9 +195,10 @@ void Settling::restore(const ReaderScope& scope,
     if (state.had_end && known.is_there() && known.autodisposing.contains(source) &&
         !known.acknowledged.empty())
         disposed_.insert(source);
-    // The writers of the last run may have sent their histories while the daemon was down.
+    // The writers of the last run may have sent their histories while the daemon was down. In an
+    // open window, any writer may have sent what another reader had not acknowledged.
     const bool competes =
-        (is_unconfirmed || state.heard_after == 0) && may_keep_history(group, source);
+        is_named || ((is_unconfirmed || state.heard_after == 0) && may_keep_history(group, source));
     if (competes) doubts_.order.competing.insert(source);
     if (competes || is_unconfirmed) note_unconfirmed(unsettled_, source, confirmed);
 }
@@ -362,7 +363,7 @@ void Settling::open_discovery_window(const ReaderScope& scope, const SourceWrite
         open && window.since == MonoTime::min()) {
         window.since = scope.now;
         window.may_drop = window.may_drop && open.mapped() != store::max_arrival;
-        window.competes = pair.traits.serves_history;
+        window.competes = true;
         window.is_checked_twice = window.is_checked_twice || pair.traits.crosses_link;
     }
     if (after(window.since, window.timeout) <= scope.now) return;
