@@ -8,7 +8,8 @@ namespace oracle {
 namespace {
 
 // Readers in 1,000 scenarios, as Tally::table() prints them for the seeds from 10,000,001. The
-// duplicates of late readers, repeats and outages are from the 4,000 seeds from 768,421,395.
+// duplicates of late readers, repeats and outages are from the 4,000 seeds from 768,421,395, and
+// those after a writer's end from the seeds from 496,714,120.
 constexpr std::size_t measured_scenarios = 10'000;
 
 struct Excuse {
@@ -56,7 +57,7 @@ constexpr auto excuses = std::to_array<Excuse>({
     {Flaw::duplicate, Cause::sent_by_writer, 101.1, 1.97},
     {Flaw::duplicate, Cause::foreign_dispose, 432.8, 1.62},
     {Flaw::duplicate, Cause::dropped_in_discovery, 1505.0, 1.57},
-    {Flaw::duplicate, Cause::ended_in_discovery, 199.7, 1.83},
+    {Flaw::duplicate, Cause::ended_in_discovery, 246.9, 1.89},
     {Flaw::duplicate, Cause::newest_again, 1208.0, 2.02},
     {Flaw::duplicate, Cause::outage, 4.5, 1.66},
     {Flaw::not_stored, Cause::received_in_that_order, 1.5, 1.00},
