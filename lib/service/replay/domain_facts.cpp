@@ -421,6 +421,8 @@ Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader)
         window.if_responsive = std::max(window.if_responsive,
                                         after(reader.appeared, Timing::rediscovery) - window.since);
     window.timeout = std::max(window.if_responsive, time_to_discover(window, writer, reader));
+    // The reader may have answered only the daemon, so its answers say nothing about the writer.
+    if (may_follow_outage) window.if_responsive = window.timeout;
     return window;
 }
 
