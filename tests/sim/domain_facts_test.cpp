@@ -31,6 +31,9 @@ TEST_CASE("the facts of a live writer follow from its vendor and durability") {
     const Guid source = writer.source;
     LateReader reader = facts.describe(group, subscriber.data, world.now());
     reader.appeared = world.now().mono;
+    // An outage may have hidden a reader that is found this late from the writer too.
+    CHECK(facts.window(writer, reader).if_responsive == 3'300ms);
+    reader.created = reader.appeared;
     reader.rule.kind = OrderingRule::Kind::newest_only;
     CHECK(facts.traits(writer, reader).value().serves_history == serves_history);
     CHECK(facts.evidence(guid, reader, reader.appeared).received == SequenceNumber{3});

@@ -44,6 +44,19 @@ bool has_miss_since(const ReaderScope& scope, MonoTime time) {
     });
 }
 
+// The entry of Covered::unconfirmed for a writer that keeps no history, but has held samples that
+// some reader had not acknowledged. A new reader gets those like a history.
+Guid holder_key(const Guid& source) {
+    return {source.prefix, entity::participant};
+}
+
+// The source's samples may reach the reader after newer values.
+void note_competitor(const ReaderScope& scope, const Guid& source, Covered::Unconfirmed& sources) {
+    note_unconfirmed(sources, source, store::max_arrival);
+    if (scope.group.authors.contains(source) && !may_keep_history(scope.group, source))
+        note_unconfirmed(sources, holder_key(source), store::max_arrival);
+}
+
 // A writer that the daemon has not found again may still send a new reader its history. On
 // another host, it may not have discovered that reader either. `unsettled`: by the last run.
 void note_returning(const ReaderScope& scope,
@@ -195,10 +208,11 @@ void Settling::restore(const ReaderScope& scope,
     if (state.had_end && known.is_there() && known.autodisposing.contains(source) &&
         !known.acknowledged.empty())
         disposed_.insert(source);
-    // The writers of the last run may have sent their histories while the daemon was down. In an
-    // open window, any writer may have sent what another reader had not acknowledged.
+    // The writers of the last run may have sent what they held while the daemon was down.
+    const bool has_held = known.unconfirmed.contains(holder_key(source));
     const bool competes =
-        is_named || ((is_unconfirmed || state.heard_after == 0) && may_keep_history(group, source));
+        has_held || ((is_unconfirmed || state.heard_after == 0) && may_keep_history(group, source));
+    if (has_held) note_unconfirmed(unsettled_, holder_key(source), store::max_arrival);
     if (competes) doubts_.order.competing.insert(source);
     if (competes || is_unconfirmed) note_unconfirmed(unsettled_, source, confirmed);
 }
@@ -245,7 +259,7 @@ Covered::Unconfirmed Settling::unconfirmed(const ReaderScope& scope) const {
         note(source, lack.after);
     note_confined(scope.group, kept_back_, sources);
     for (const Guid& source : doubts_.order.competing)
-        note(source, store::max_arrival);
+        note_competitor(scope, source, sources);
     note_returning(scope, unsettled_, sources);
     for (const Guid& writer : empty_writers(scope))
         note(writer, store::max_arrival);
@@ -256,7 +270,7 @@ Covered::Unconfirmed Settling::unconfirmed(const ReaderScope& scope) const {
     }
     for (const auto& [writer, pair] : pairs_) {
         if (!pair.is_active()) continue;
-        if (pair.window().may_reorder()) note(pair.traits.source, store::max_arrival);
+        if (pair.window().may_reorder()) note_competitor(scope, pair.traits.source, sources);
         if (scope.group.writers.contains(writer) &&
             (pair.window().may_drop || !pair.window().is_trusted) &&
             (pair.phase() != Pair::Phase::settled || pair.window().is_between_hosts))
@@ -363,7 +377,8 @@ void Settling::open_discovery_window(const ReaderScope& scope, const SourceWrite
         open && window.since == MonoTime::min()) {
         window.since = scope.now;
         window.may_drop = window.may_drop && open.mapped() != store::max_arrival;
-        window.competes = true;
+        window.competes =
+            pair.traits.serves_history || unsettled_.contains(holder_key(writer.source));
         window.is_checked_twice = window.is_checked_twice || pair.traits.crosses_link;
     }
     if (after(window.since, window.timeout) <= scope.now) return;
