@@ -238,6 +238,22 @@ TEST_CASE_METHOD(Robot, "a lone program is covered until its companions have gon
     CHECK(echo("/mode") == "1");
 }
 
+// A container's end closes no port, so the crash shows only at the end of the lease.
+TEST_CASE_METHOD(Robot, "a process from after an unnoticed crash is no companion", "[launch]") {
+    start_daemon();
+    RosProcess slam = start_slam(1, 0);
+    separate();
+    latch("teleop", "/mode", {1}).exit();
+    world.run(20s);
+    slam.crash();
+    separate();
+    RosProcess latecomer = latch("latecomer", "/task", {1});
+    world.run(GENERATE(Duration{10ms}, Duration{1s}));
+    GENERATE(false, true) ? latecomer.crash() : latecomer.exit();
+    world.run(25s);
+    CHECK(echo("/map") == "1");
+}
+
 TEST_CASE_METHOD(Robot, "a respawned node belongs to its launch", "[launch]") {
     start_daemon();
     RosProcess planner = start("planner", 1);

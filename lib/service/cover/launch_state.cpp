@@ -43,7 +43,10 @@ MonoTime last_heard_of(const LocalParticipants& all, const std::set<GuidPrefix>&
 
 }  // namespace
 
-std::vector<GuidPrefix> note_companion_end(LocalParticipants& all, const GuidPrefix& companion) {
+std::vector<GuidPrefix> note_companion_end(
+    LocalParticipants& all,
+    const GuidPrefix& companion,
+    const std::function<MonoTime(const GuidPrefix&)>& ran_until) {
     std::vector<GuidPrefix> changed;
     const LaunchMember& ended = all.at(companion);
     if (ended.covered_since == MonoTime::max()) return changed;
@@ -51,7 +54,7 @@ std::vector<GuidPrefix> note_companion_end(LocalParticipants& all, const GuidPre
     for (auto& [prefix, program] : all) {
         const bool was_earlier = ended.last_heard != MonoTime::min() &&
                                  ended.last_heard <= std::max(program.found, program.started);
-        const bool was_later = program.is_gone && program.last_heard <= ended.covered_since;
+        const bool was_later = ran_until(prefix) <= ended.covered_since;
         if (program.process == ended.process || !program.has_companions || was_earlier ||
             was_later || left <= program.companions_left)
             continue;

@@ -5,6 +5,7 @@
 #include "service/cover/launch_member.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <set>
 #include <vector>
@@ -35,8 +36,11 @@ struct LaunchState {
 };
 
 // Notes the end of a participant in those that it was a companion of, and returns them.
-[[nodiscard]] std::vector<GuidPrefix> note_companion_end(LocalParticipants& all,
-                                                         const GuidPrefix& companion);
+// `ran_until` gives the latest time at which a participant counts as running.
+[[nodiscard]] std::vector<GuidPrefix> note_companion_end(
+    LocalParticipants& all,
+    const GuidPrefix& companion,
+    const std::function<MonoTime(const GuidPrefix&)>& ran_until);
 
 // `launch` has the members of one launch, and is not empty. A process does not count if it has left
 // cleanly long before the end of another.

@@ -7,6 +7,7 @@
 #include "service/peers/precedence.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <iterator>
 #include <utility>
 
@@ -307,6 +308,12 @@ bool LaunchTable::take_companion(const GuidPrefix& program, const GuidPrefix& ca
 
 // The end of a program is noticed late, so only its answer shows that it still ran when another one
 // published. One without a covered topic needs no probe: it matters only if it publishes later.
+MonoTime LaunchTable::ran_until(const GuidPrefix& program) const {
+    const Member& member = members_.at(program);
+    return member.is_gone || member.covered_since != MonoTime::max() ? heard(program)
+                                                                     : MonoTime::max();
+}
+
 std::set<GuidPrefix> LaunchTable::find_companions() {
     std::vector<std::pair<MonoTime, GuidPrefix>> covered;  // the latest first
     for (const auto& [prefix, member] : members_) {
@@ -317,11 +324,10 @@ std::set<GuidPrefix> LaunchTable::find_companions() {
     std::set<GuidPrefix> awaited;
     for (auto& [prefix, program] : members_) {
         if (is_launcher(program) || (program.has_companions && program.is_gone)) continue;
-        const MonoTime ran_until =
-            program.covered_since == MonoTime::max() ? MonoTime::max() : heard(prefix);
+        const MonoTime until = ran_until(prefix);
         for (const auto& [since, candidate] : covered) {
             if (members_.at(candidate).process == program.process) continue;
-            if (ran_until <= since) {
+            if (until <= since) {
                 awaited.insert(prefix);
             } else if (!program.has_companions && !take_companion(prefix, candidate)) {
                 awaited.insert(candidate);
@@ -560,7 +566,8 @@ void LaunchTable::tick(Now now) {
         probe_survivors();
     // After the events of the turn, because a goodbye can be read after the closed port.
     for (const GuidPrefix& participant : std::exchange(lost_, {})) {
-        for (const GuidPrefix& program : note_companion_end(members_, participant))
+        for (const GuidPrefix& program : note_companion_end(
+                 members_, participant, std::bind_front(&LaunchTable::ran_until, this)))
             save(program);
     }
     for (auto at = asked_.begin(); at != asked_.end();)

@@ -112,6 +112,7 @@ class LaunchTable {
     void save(const GuidPrefix& participant);
     void erase(const GuidPrefix& participant);
     [[nodiscard]] MonoTime heard(const GuidPrefix& participant) const;
+    [[nodiscard]] MonoTime ran_until(const GuidPrefix& program) const;
     // Null for a launcher, and for an unknown participant.
     [[nodiscard]] const Launch* launch_of(const GuidPrefix& participant) const;
     [[nodiscard]] LaunchState state_of(const Launch& launch) const {
