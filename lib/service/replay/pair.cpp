@@ -37,7 +37,7 @@ void Pair::open(const Window& window) {
 void Pair::ask(const WriterEvidence& known, MonoTime now) {
     const bool is_silent = answer_ == Answer::none && known.heard <= asked_;
     if (is_silent || answer_ == Answer::pending) return;
-    has_returned_ = answer_ == Answer::none;
+    has_returned_ = has_returned_unanswered(known.heard);
     asked_ = now;
     received_ = known.received;
     answer_ = Answer::pending;
@@ -126,10 +126,10 @@ void Pair::on_silence(const WriterEvidence& known, Reordering& order) {
 
 // Dust DDS and RustDDS send no HEARTBEAT once everything is acknowledged. From the vendors that do,
 // what arrives just after the probe may have been sent before a crash.
-bool Pair::is_live_without_answer(const WriterEvidence& known) const {
+bool Pair::has_outlived_probe(MonoTime heard) const {
     const bool always_answers =
         traits.vendor == vendor::eclipse || traits.vendor == vendor::eprosima;
-    return known.heard > after(asked_, always_answers ? Timing::round_trip : Duration{});
+    return heard > after(asked_, always_answers ? Timing::round_trip : Duration{});
 }
 
 void Pair::add_early_writes() {
@@ -151,7 +151,7 @@ void Pair::add_risks(const WriterEvidence& known) {
 
 bool Pair::step(const WriterEvidence& known, const Timing& timing, MonoTime now, Doubts& doubts) {
     if (answer_ == Answer::pending && now >= after(asked_, timing.writer_answer)) {
-        if (known.held && is_live_without_answer(known)) on_answer(*known.held, now);
+        if (known.held && has_outlived_probe(known.heard)) on_answer(*known.held, now);
         if (answer_ == Answer::pending) on_silence(known, doubts.order);
     }
     if (!is_active()) return false;

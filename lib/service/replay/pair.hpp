@@ -127,7 +127,7 @@ class Pair {
     // Whether the silent writer's process was heard again, and the writer has not answered since.
     // The reader may have got later samples in that moment.
     [[nodiscard]] bool has_returned_unanswered(MonoTime last_heard) const {
-        return has_returned_ || (answer_ == Answer::none && last_heard > asked_);
+        return has_returned_ || (answer_ == Answer::none && has_outlived_probe(last_heard));
     }
     // The writer ended in its window, and is only assumed to have sent the reader its history.
     [[nodiscard]] bool is_assumed() const { return is_assumed_ && traits.serves_history; }
@@ -143,7 +143,7 @@ class Pair {
     }
 
   private:
-    [[nodiscard]] bool is_live_without_answer(const WriterEvidence& known) const;
+    [[nodiscard]] bool has_outlived_probe(MonoTime heard) const;
     void add_early_writes();
     void add_risks(const WriterEvidence& known);
     void on_silence(const WriterEvidence& known, Reordering& order);
