@@ -507,6 +507,10 @@ WriterEvidence DomainFacts::evidence(const Guid& writer,
         (!source.location.is_local || !reader.location.is_local) &&
         (has_skipped || after(source.first_written, Timing::endpoint_discovery) < source.appeared);
     known.is_responsive = known.is_responsive && !known.has_backlog;
+    known.has_restarted_empty =
+        source.data.created.valid() &&
+        source.appeared > after(reader.appeared, Timing::unreachable) &&
+        from_.publishers.life_of(source.source).restarted_at == source.data.created;
     // Without a HEARTBEAT, as after a restart, the writer is taken to hold only its last sample.
     const SequenceNumber first = status->heartbeat_seen
                                      ? first_held(source, *status)

@@ -138,6 +138,8 @@ void Pair::add_early_writes() {
 
 // What the writer has turned out to do since the window was opened.
 void Pair::add_risks(const WriterEvidence& known) {
+    // A new run without its database has none of the stored samples.
+    if (known.has_restarted_empty && window_.is_writer_new) window_.competes = false;
     // A writer without a history still sends what it holds for lack of an acknowledgement.
     const bool sends_unacknowledged = !traits.serves_history && !window_.is_writer_new &&
                                       (known.missed > window_.since || !held_.empty());

@@ -31,6 +31,8 @@ struct WriterEvidence {
     // The writer was found with or after the reader, with samples that it had written behind a
     // failed link.
     bool has_backlog{false};
+    // The writer's program has restarted without its database, after the reader had appeared.
+    bool has_restarted_empty{false};
     // Writer and reader know each other's participant, and both have answered every probe.
     bool is_responsive{false};
     bool is_reader_unreachable{false};
