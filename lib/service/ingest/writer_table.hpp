@@ -132,7 +132,10 @@ class WriterTable {
     void record(ServedGroup& group, SourceWriter& source, rtps::ReceivedSample& sample, Now now);
     void review_first_delay(const SourceWriter& writer);
     void hold_data(const SourceWriter& writer);
-    void match(ServedGroup& group, SourceWriter& writer, const rtps::MatchOptions& options, Now now);
+    void match(ServedGroup& group,
+               SourceWriter& writer,
+               const rtps::MatchOptions& options,
+               Now now);
     void detach(ServedGroup& group, SourceWriter& writer, std::string_view reason, Now now);
     // Does nothing unless the source is returning to the group.
     void retire_returning(ServedGroup& group, const Guid& source, Now now);
