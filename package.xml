@@ -1,7 +1,7 @@
 <?xml version="1.0"?>
 <package format="3">
   <name>durabilityd</name>
-  <version>0.9.1</version>
+  <version>1.0.0</version>
   <description>A durability service for DDS and ROS 2: latched topics survive the crash of their node.</description>
   <!-- The format requires an address. This one is reserved and reaches nobody. -->
   <maintainer email="maintainers@durabilityd.invalid">durabilityd maintainers</maintainer>
