@@ -1,8 +1,8 @@
 <?xml version="1.0"?>
 <package format="3">
   <name>durabilityd</name>
-  <version>1.0.0</version>
-  <description>A durability service for DDS and ROS 2: latched topics survive the crash of their node.</description>
+  <version>1.0.1</version>
+  <description>A durability service for DDS and ROS 2: maps and other latched descriptions survive the crash of their node.</description>
   <!-- The format requires an address. This one is reserved and reaches nobody. -->
   <maintainer email="maintainers@durabilityd.invalid">durabilityd maintainers</maintainer>
   <license>Apache-2.0</license>

@@ -45,7 +45,8 @@ bool is_left_as_internal(const TopicRule* rule, std::string_view topic) {
 
 StorageKind resolve_storage(const TopicRule* rule, DurabilityKind offered) {
     if (rule != nullptr && rule->storage == StorageChoice::disk) return StorageKind::disk;
-    if (rule != nullptr && rule->storage == StorageChoice::memory) return StorageKind::memory;
+    if (rule != nullptr && rule->storage == StorageChoice::memory && !exceeds_cover(*rule, offered))
+        return StorageKind::memory;
     return offered == DurabilityKind::transient ? StorageKind::memory : StorageKind::disk;
 }
 
@@ -63,7 +64,8 @@ std::vector<RuleForTopic> rules_for(const Config& config, const std::string& top
         RuleForTopic& found = result.emplace_back();
         found.where = rule.origin;
         found.is_exact = is_exact;
-        if (rule.serve == ServeKind::transient_local && !is_left_as_internal(&rule, name))
+        if (rule.serve == ServeKind::transient_local && rule.readers != ReaderHosts::none &&
+            !is_left_as_internal(&rule, name))
             found.storage = resolve_storage(&rule, latched);
         found.crash_cover = asks_for_cover(rule);
         found.until_launch_ends = rule.until == ServeUntil::launch_end;

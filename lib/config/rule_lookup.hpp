@@ -27,7 +27,7 @@ namespace durability::config {
 [[nodiscard]] bool is_left_as_internal(const TopicRule* rule, std::string_view topic);
 
 // Disk for PERSISTENT, memory for TRANSIENT; TRANSIENT_LOCAL, served because an operator asked for
-// it to outlive its node, goes to disk; a rule may override.
+// it to outlive its node, goes to disk; a rule may override, but see exceeds_cover().
 [[nodiscard]] StorageKind resolve_storage(const TopicRule* rule, DurabilityKind offered);
 
 // The rules that decide for the topic, in their order. The last one decides for every type and

@@ -70,7 +70,9 @@ bool is_intended_override(const PlacedRule& earlier, const PlacedRule& later) {
     if (is_written_by_keep(earlier.rule) && is_written_by_keep(later.rule)) return true;
     if (later.file_name() != "zz-ros2.yaml") return false;
     // The packaged rules are defaults. But a rule for "*" can turn off crash cover by accident.
-    return later.rule.topic != "rt/*" || earlier.rule.serve != ServeKind::transient;
+    // One warning is enough, at the rule for /map.
+    return later.rule.topic != "rt/map" || earlier.topic.is_literal() ||
+           earlier.rule.serve != ServeKind::transient;
 }
 
 Problem shadowed(const Loaded& loaded,

@@ -15,9 +15,9 @@ constexpr std::array<string_view, 4> serve_names{
 constexpr std::array<string_view, 3> storage_names{"auto", "disk", "memory"};
 constexpr std::array<string_view, 3> keyed_names{"auto", "yes", "no"};
 constexpr std::array<string_view, 2> cleanup_names{"ended", "disposed"};
-constexpr std::array<string_view, 2> after_names{"any_end", "crash"};
+constexpr std::array<string_view, 3> after_names{"any_end", "crash", "possible_crash"};
 constexpr std::array<string_view, 2> until_names{"auto", "launch_end"};
-constexpr std::array<string_view, 2> readers_names{"all", "local"};
+constexpr std::array<string_view, 3> readers_names{"all", "local", "none"};
 constexpr std::array<string_view, 2> kind_names{"any", "command"};
 constexpr std::array<string_view, 2> node_name_styles{"hidden", "plain"};
 constexpr std::array<string_view, 2> shutdown_names{"stay", "goodbye"};
@@ -161,7 +161,7 @@ const std::array rows{
            "For how long the samples of an ended TRANSIENT_LOCAL publisher are served.",
            [](Target t) -> Slot { return &t.rule->until; }, Reload::live},
     Option{"topics[].readers", Type::choice, {}, readers_names,
-           "Whether readers on all hosts are served, or only those on this host.",
+           "Whether readers on all hosts are served, only those on this host, or none.",
            [](Target t) -> Slot { return &t.rule->readers; }, Reload::live},
     Option{"topics[].each_node", Type::flag, {}, {},
            "Whether each ROS 2 node publishes its own part of the topic.",

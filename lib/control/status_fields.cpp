@@ -77,6 +77,10 @@ void fields(const Visitor& v, EndpointOwner& owner) {
     v.field_if(owner.silence.count() >= 0, "silence_ns", owner.silence);
     v.optional_name("end", owner.end);
     v.field_if(owner.ended.count() >= 0, "ended_ns", owner.ended);
+    v.optional("end_time_ns", owner.end_time);
+    v.optional("exit_status", owner.exit_status);
+    v.optional("signal", owner.signal);
+    v.optional("status_unknown", owner.is_status_unknown);
 }
 
 void fields(const Visitor& v, TopicStatus& topic, std::uint32_t domain) {

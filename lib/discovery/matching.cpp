@@ -193,4 +193,17 @@ bool partitions_match(std::span<const std::string> writer, std::span<const std::
     return false;
 }
 
+// Two patterns never match in Cyclone DDS, so the reader also names a partition that each matches.
+std::vector<std::string> partitions_to_match(const std::vector<std::string>& writer) {
+    std::vector<std::string> names = writer;
+    for (const std::string& pattern : writer) {
+        for (const bool has_sets : {false, true}) {
+            std::string example = example_of(pattern, has_sets);
+            if (std::ranges::find(names, example) == names.end())
+                names.push_back(std::move(example));
+        }
+    }
+    return names;
+}
+
 }  // namespace durability::discovery

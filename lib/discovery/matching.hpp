@@ -50,4 +50,7 @@ enum class MismatchReason : std::uint8_t {
 [[nodiscard]] bool partitions_match(std::span<const std::string> writer,
                                     std::span<const std::string> reader);
 
+// The partitions of a reader that every vendor matches with such a writer.
+[[nodiscard]] std::vector<std::string> partitions_to_match(const std::vector<std::string>& writer);
+
 }  // namespace durability::discovery

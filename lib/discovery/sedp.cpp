@@ -150,6 +150,11 @@ void Sedp::ask(GuidPrefix prefix, rtps::Outbox& outbox) {
     topic.writer.ask({prefix, topic.reader.id()}, outbox);
 }
 
+void Sedp::ask_missed(const rtps::DestinationPtr& metatraffic, rtps::Outbox& outbox) {
+    BuiltinTopic& topic = announcements_[topic_of(entity::subscriptions_reader)].topic;
+    topic.writer.ask_unmatched(topic.reader.id(), metatraffic, outbox);
+}
+
 void Sedp::ask_for_writers(GuidPrefix prefix, MonoTime now, rtps::Outbox& outbox) {
     for (const Announcements& one : announcements_) {
         const EntityId announcer = one.topic.writer.id();

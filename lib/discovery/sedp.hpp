@@ -99,7 +99,9 @@ class Sedp {
 
     // Has the participant say something, if it lives.
     void ask(GuidPrefix prefix, rtps::Outbox& outbox);
-    // The same, and has it say how many writers it has announced.
+    // Likewise for one that is lost here, if it still knows the daemon. Without DDS Security.
+    void ask_missed(const rtps::DestinationPtr& metatraffic, rtps::Outbox& outbox);
+    // As ask(), and has it say how many writers it has announced.
     void ask_for_writers(GuidPrefix prefix, MonoTime now, rtps::Outbox& outbox);
     // Likewise for its readers.
     void ask_for_readers(GuidPrefix prefix, MonoTime now, rtps::Outbox& outbox);

@@ -30,9 +30,9 @@ constexpr auto availability_rows = std::to_array<AvailabilityRow>({
      "its writer offers less durability than the rules keep, and outdates no kept value"},
     {"out_of_reach", true, "a reader on this host could not have discovered its writer"},
     {"invalid_credentials", true, "the daemon's DDS Security credentials are not valid now"},
+    {"no_readers", true, "its rule stores it, and serves no reader"},
 });
-static_assert(availability_rows.size() ==
-              static_cast<std::size_t>(Availability::invalid_credentials) + 1);
+static_assert(availability_rows.size() == static_cast<std::size_t>(Availability::no_readers) + 1);
 
 const AvailabilityRow& row_of(Availability availability) {
     return availability_rows.at(static_cast<std::size_t>(availability));

@@ -21,6 +21,7 @@ enum class Availability : std::uint8_t {
     observed,
     out_of_reach,
     invalid_credentials,
+    no_readers,
 };
 
 [[nodiscard]] std::string_view name(Availability availability);

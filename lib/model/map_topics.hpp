@@ -1,5 +1,5 @@
-// The ROS 2 topics that count as maps: those that config/conf.d/zz-ros2.yaml lists as maps or robot
-// descriptions, without tf_static. Each message replaces the whole state, and none is a command.
+// The ROS 2 topics that count as maps for versions and succession: see "Maps" in
+// durabilityd-ros2(7). Each message replaces the whole state, and none is a command.
 #pragma once
 
 #include "model/group.hpp"
@@ -24,5 +24,8 @@ namespace durability {
 [[nodiscard]] inline bool is_map(const GroupKey& key) {
     return !key.keyed && is_map(key.topic, key.type);
 }
+
+// The name of a map's topic, followed by this, names the topic of its size and origin.
+inline constexpr std::string_view metadata_suffix = "_metadata";
 
 }  // namespace durability

@@ -42,8 +42,8 @@ std::optional<WriteOrder> Publisher::order_of(const std::string& frame) const {
 
 std::string_view name_of_end(const Publisher& publisher) {
     if (publisher.is_live() || publisher.origin != Publisher::Origin::discovered) return {};
-    if (publisher.end == Publisher::End::exit) return "exit";
     if (publisher.end == Publisher::End::unknown) return "unseen";
+    if (!publisher.has_failed()) return "exit";
     return publisher.location.is_on_this_machine() ? "crash" : "lost";
 }
 

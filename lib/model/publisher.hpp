@@ -6,6 +6,7 @@
 #include "base/time.hpp"
 #include "model/guid.hpp"
 #include "model/location.hpp"
+#include "model/process_end.hpp"
 #include "model/rtps_time.hpp"
 #include "model/sequence_number.hpp"
 
@@ -118,8 +119,16 @@ struct Publisher {
     // Another daemon has sent samples up to this number, so their arrival does not order them.
     SequenceNumber copied_through{0};
     Overtaken overtaken{};  // the last late backlog, or the samples that have changed groups
+    ProcessEnd process_end{};
+    std::map<std::string, std::string> parents{};  // by child frame; only of a discovered publisher
 
     [[nodiscard]] bool is_live() const { return end == End::none; }
+    // Whether the publisher has vanished without being told to stop, or has said goodbye and then
+    // exited with an error. A signal after a goodbye only cuts a shutdown short.
+    [[nodiscard]] bool has_failed() const {
+        return end == End::crash ? !process_end.is_intended()
+                                 : end == End::exit && process_end.is_error_exit();
+    }
     [[nodiscard]] WriterClock clock() const {
         if (is_of_earlier_boot) return WriterClock::unknown;
         return origin == Origin::discovered && location.is_local ? WriterClock::local : seen_clock;

@@ -138,8 +138,14 @@ std::string parent_topic(std::string_view topic) {
 
 // Hidden nodes include those of the ros2 command and of launch_testing_ros.
 bool is_tool_node(std::string_view node) {
-    constexpr auto beginnings = std::to_array<std::string_view>(
-        {"_", "rosbag2_", "rqt_gui_", "plotjuggler", "launch_testing"});
+    constexpr auto beginnings = std::to_array<std::string_view>({"_",
+                                                                 "rosbag2_",
+                                                                 "rqt_gui_",
+                                                                 "plotjuggler",
+                                                                 "launch_testing",
+                                                                 "foxglove_bridge",
+                                                                 "rosbridge_websocket",
+                                                                 "map_saver"});
     const std::string_view name = node.substr(node.rfind('/') + 1);
     return std::ranges::any_of(beginnings, [name](auto one) { return name.starts_with(one); });
 }

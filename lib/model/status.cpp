@@ -1,6 +1,10 @@
 #include "model/status.hpp"
 
 #include "base/text.hpp"
+#include "model/process_end.hpp"
+
+#include <fmt/chrono.h>
+#include <fmt/format.h>
 
 namespace durability {
 
@@ -40,13 +44,30 @@ bool is_trouble(TopicState state) {
            state == TopicState::stalled || state == TopicState::incomplete;
 }
 
+namespace {
+
+std::string describe_exit(const EndpointOwner& owner) {
+    if (owner.signal != 0) return "was stopped by " + signal_name(static_cast<int>(owner.signal));
+    if (owner.exit_status.value_or(0) != 0)
+        return fmt::format("was stopped (status {})", owner.exit_status.value_or(0));
+    return owner.is_status_unknown ? "ended with an unknown status" : "exited cleanly";
+}
+
+}  // namespace
+
 std::string describe_end(const EndpointOwner& owner) {
     if (owner.end.empty()) return {};
-    std::string text = "ended unseen";
-    if (owner.end == "exit") text = "exited cleanly";
-    if (owner.end == "crash") text = "crashed";
-    if (owner.end == "lost") text = "lost";
-    return owner.ended.count() < 0 ? text : text + " " + brief_duration(owner.ended) + " ago";
+    const std::string age =
+        owner.ended.count() < 0 ? "" : fmt::format(" {} ago", brief_duration(owner.ended));
+    if (owner.end == "exit") return describe_exit(owner) + age;
+    if (owner.end != "crash") return (owner.end == "lost" ? "lost" : "ended unseen") + age;
+    if (owner.signal != 0)
+        return fmt::format("crashed{} ({})", age, signal_name(static_cast<int>(owner.signal)));
+    if (!owner.exit_status) return "crashed" + age;
+    const std::string failed = fmt::format("failed with status {}", *owner.exit_status);
+    if (age.empty()) return failed;
+    const std::time_t seconds = owner.end_time / std::chrono::seconds{1};
+    return fmt::format("{} at {:%H:%M} ({})", failed, fmt::localtime(seconds), age.substr(1));
 }
 
 namespace {

@@ -83,10 +83,15 @@ struct EndpointOwner {
     std::chrono::nanoseconds silence{-1};  // since it was last heard; negative: it is not there
     // How a writer ended: "exit", "crash", "lost" (on another host) or "unseen". Empty: it has not.
     std::string end{};
-    std::chrono::nanoseconds ended{-1};  // since then; negative: not known
+    std::chrono::nanoseconds ended{-1};          // since then; negative: not known
+    std::chrono::nanoseconds end_time{0};        // the same since the epoch; zero: not known
+    std::optional<std::uint64_t> exit_status{};  // of its process
+    std::uint64_t signal{0};                     // that ended its process; 0: none, or not known
+    bool is_status_unknown{false};  // its process has ended, and the kernel has not said how
     friend bool operator==(const EndpointOwner&, const EndpointOwner&) = default;
 };
-// "crashed 40 s ago". Empty for an endpoint that has not ended.
+// "crashed 40 s ago", "failed with status 1 at 14:02 (40 s ago)". Empty for an endpoint that has
+// not ended.
 [[nodiscard]] std::string describe_end(const EndpointOwner& owner);
 // The states that need an operator's attention.
 [[nodiscard]] bool is_trouble(TopicState state);

@@ -250,7 +250,11 @@ class Participant {
     void probe_writer(const Guid& writer, MonoTime now);
     // Sends one HEARTBEAT that a live participant answers, which moves RemoteParticipant::heard.
     void probe_participant(const GuidPrefix& prefix) { sedp_.ask(prefix, outbox_); }
-    // The same, and the answer brings Sedp::lacks_writers_of() up to date.
+    // An answer shows in Spdp::expired(). See Sedp::ask_missed().
+    void probe_missed(const discovery::MissedParticipant& missed) {
+        sedp_.ask_missed(missed.metatraffic, outbox_);
+    }
+    // As probe_participant(), and the answer brings Sedp::lacks_writers_of() up to date.
     void ask_for_writers(const GuidPrefix& prefix, MonoTime now) {
         sedp_.ask_for_writers(prefix, now, outbox_);
     }

@@ -150,6 +150,12 @@ void StatefulWriter::ask(const Guid& reader, Outbox& outbox) {
     if (known != readers_.end()) send_heartbeat(known->second, false, outbox);
 }
 
+void StatefulWriter::ask_unmatched(EntityId reader,
+                                   const DestinationPtr& destination,
+                                   Outbox& outbox) {
+    send_heartbeat(reader, destination, {SequenceNumber{1}, last_}, false, outbox);
+}
+
 void StatefulWriter::on_acknack(const Guid& reader,
                                 const wire::AckNack& acknack,
                                 MonoTime now,

@@ -140,6 +140,8 @@ class StatefulWriter {
 
     // A HEARTBEAT that the reader has to answer, whatever it has acknowledged.
     void ask(const Guid& reader, Outbox& outbox);
+    // The same for a reader that has been unmatched here, and may still have its match.
+    void ask_unmatched(EntityId reader, const DestinationPtr& destination, Outbox& outbox);
 
     // The participant is reachable again: its readers get HEARTBEATs, also beyond the limit.
     void resume(const GuidPrefix& participant, MonoTime now);
@@ -201,6 +203,11 @@ class StatefulWriter {
     void send_gap(const ReaderProxy& reader, SequenceNumber number, Outbox& outbox);
     void send_heartbeat(const ReaderProxy& reader, bool final, Outbox& outbox);
     void send_heartbeat(const ReaderProxy& reader, SequenceRange range, bool final, Outbox& outbox);
+    void send_heartbeat(EntityId reader,
+                        const DestinationPtr& destination,
+                        SequenceRange range,
+                        bool final,
+                        Outbox& outbox);
     void send_introduction(const ReaderProxy& reader, Outbox& outbox);
 
     // The HEARTBEAT that the reader asks for; where it is owed nothing, not more often than it

@@ -221,15 +221,23 @@ void StatefulWriter::send_heartbeat(const ReaderProxy& reader,
                                     SequenceRange range,
                                     bool final,
                                     Outbox& outbox) {
+    send_heartbeat(reader.guid().entity, reader.destination(), range, final, outbox);
+}
+
+void StatefulWriter::send_heartbeat(EntityId reader,
+                                    const DestinationPtr& destination,
+                                    SequenceRange range,
+                                    bool final,
+                                    Outbox& outbox) {
     if (heartbeat_count_ == 0) ++heartbeat_count_;
     wire::Heartbeat heartbeat;
-    heartbeat.reader = reader.guid().entity;
+    heartbeat.reader = reader;
     heartbeat.writer = own_;
     heartbeat.first = range.first;
     heartbeat.last = range.last;
     heartbeat.count = static_cast<std::int32_t>(heartbeat_count_++);
     heartbeat.final = final;
-    outbox.heartbeat(reader.destination(), heartbeat);
+    outbox.heartbeat(destination, heartbeat);
 }
 
 }  // namespace durability::rtps

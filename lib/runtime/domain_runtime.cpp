@@ -107,7 +107,11 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
     options.credentials = *std::move(credentials);
     options.host_name = host_name();
     options.is_first_of_boot = is_first_of_boot;
-    options.process_group_of = find_process_group;
+    options.find_process = find_process;
+    options.watch_process = [self = runtime.get()](std::uint32_t id) {
+        // A watch takes a file descriptor, as a connection does.
+        return self->processes_.watch(id, self->shared_.max_connections() / 2);
+    };
     options.control_group_of = find_control_group;
     store::Inventory inventory = (*store)->inventory();
     runtime->loading_ = !inventory.groups.empty();
@@ -210,6 +214,12 @@ void DomainRuntime::note_refused(std::size_t participant, std::span<const Locato
         for (const service::Side side : sides_of(participant))
             service_->unreachable(side, port, system_now());
     }
+}
+
+void DomainRuntime::note_process_end(std::uint32_t id, ProcessEnd end, bool is_final) {
+    if (stopped_) return;
+    service_->on_process_ended(id, end, is_final, system_now());
+    turn();
 }
 
 // The sockets are bound to every address. Programs of this machine are heard at each: the kernel
@@ -390,6 +400,7 @@ void DomainRuntime::stop(bool goodbye) {
     answer_open();
     timer_.cancel();
     local_sockets_.stop();
+    processes_.stop();
     groups_.reset();
     if (transports_) transports_->close();
     resolver_.reset();

@@ -15,6 +15,7 @@
 #include "runtime/local_socket_watch.hpp"
 #include "runtime/loop_door.hpp"
 #include "runtime/network_change.hpp"
+#include "runtime/process_watch.hpp"
 #include "runtime/store_requests.hpp"
 #include "runtime/summary.hpp"
 #include "runtime/thread_settings.hpp"
@@ -118,6 +119,7 @@ class DomainRuntime {
     void listen();
     void receive(std::size_t participant, std::span<const net::Incoming> messages);
     void note_refused(std::size_t participant, std::span<const Locator> closed);
+    void note_process_end(std::uint32_t id, ProcessEnd end, bool is_final);
     [[nodiscard]] bool is_to_be_heard(const net::Arrival& arrival) const;
     void accept(std::vector<store::Completion> completions);
     void note(const store::LoadProgress& load);
@@ -177,6 +179,8 @@ class DomainRuntime {
     service::PerSide<std::vector<rtps::Transmit>> farewell_;
     boost::asio::steady_timer farewell_timer_;
     LocalSocketWatch local_sockets_;
+    ProcessWatch processes_{shared_.context,
+                            std::bind_front(&DomainRuntime::note_process_end, this)};
     std::vector<net::Interface> host_interfaces_;  // also those that are not in use
     std::vector<rtps::Transmit> transmits_;
     store::StoreStatus last_status_;

@@ -2,6 +2,7 @@
 
 #include "discovery/peer_facts.hpp"
 #include "net/bound_sockets.hpp"
+#include "runtime/process_watch.hpp"
 
 #include <fmt/format.h>
 
@@ -82,35 +83,44 @@ std::vector<std::uint32_t> in_containers(const std::vector<std::uint32_t>& ids) 
     return found;
 }
 
-// Nothing: none of the processes can be the participant's. 0: several can.
-std::optional<::pid_t> group_among(const std::vector<std::uint32_t>& processes,
-                                   const discovery::ParticipantData& participant) {
+// Whether the process is in another control group than the participant's socket.
+bool is_elsewhere(std::uint32_t process, const discovery::ParticipantData& participant) {
+    const std::uint64_t of_process = control_group_of_process(process);
+    const std::uint64_t of_socket = of_process == 0 ? 0 : find_control_group(participant);
+    return of_socket != 0 && of_socket != of_process;
+}
+
+// Nothing: none of the processes can be the participant's. Id 0: several can.
+std::optional<service::LocalProcess> owner_among(const std::vector<std::uint32_t>& processes,
+                                                 const discovery::ParticipantData& participant) {
     std::optional<std::set<std::string>> sockets;
-    std::vector<::pid_t> likely;
+    std::vector<service::LocalProcess> likely;
     // The main process of a unit leads its session, but so does every other system service.
-    std::vector<::pid_t> session_leaders;
+    std::vector<service::LocalProcess> session_leaders;
     for (const std::uint32_t id : processes) {
         const auto process = static_cast<::pid_t>(id);
         const ::pid_t group = ::getpgid(process);
         if (group <= 0) continue;  // no such process, or a kernel thread
         if (!sockets) sockets = sockets_of(participant);
         const std::optional<bool> is_owner = holds_any(process, *sockets);
-        if (is_owner.value_or(false)) return group;
-        if (!is_owner && may_be_application(process))
-            (::getsid(process) == process ? session_leaders : likely).push_back(group);
+        const service::LocalProcess found{
+            id, group == ::getpgrp() ? 0 : static_cast<std::uint32_t>(group)};
+        if (is_owner.value_or(false)) return found;
+        if (!is_owner && may_be_application(process) && !is_elsewhere(id, participant))
+            (::getsid(process) == process ? session_leaders : likely).push_back(found);
     }
     if (likely.empty()) likely = session_leaders;
     if (likely.empty()) return std::nullopt;
-    return likely.size() == 1 ? likely.front() : 0;
+    return likely.size() == 1 ? likely.front() : service::LocalProcess{};
 }
 
 }  // namespace
 
-std::uint32_t find_process_group(const discovery::ParticipantData& participant) {
+service::LocalProcess find_process(const discovery::ParticipantData& participant) {
     const std::vector<std::uint32_t> ids = discovery::possible_process_ids(participant);
-    std::optional<::pid_t> group = group_among(ids, participant);
-    if (!group && !ids.empty()) group = group_among(in_containers(ids), participant);
-    return group == ::getpgrp() ? 0 : static_cast<std::uint32_t>(group.value_or(0));
+    std::optional<service::LocalProcess> owner = owner_among(ids, participant);
+    if (!owner && !ids.empty()) owner = owner_among(in_containers(ids), participant);
+    return owner.value_or(service::LocalProcess{});
 }
 
 std::uint64_t find_control_group(const discovery::ParticipantData& participant) {

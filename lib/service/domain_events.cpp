@@ -38,6 +38,11 @@ void DomainService::unreachable(Side side, const Locator& locator, Now now) {
     ended_processes_.on_port_closed(participants_[Side::replay]->spdp(), locator, now.mono);
 }
 
+void DomainService::on_process_ended(std::uint32_t id, ProcessEnd end, bool is_final, Now now) {
+    if (announced() && launches_->on_process_ended(id, end, is_final, now.mono))
+        ingest_->look_for_crashes(now.mono);
+}
+
 std::optional<rtps::Transmit> DomainService::next_transmit(Side side) {
     auto transmit = participants_[side]->next_transmit();
     return transmit || side != Side::ingest ? std::move(transmit) : servers_->next_transmit();
@@ -52,6 +57,7 @@ void DomainService::take_samples(Now now) {
 void DomainService::settle_publishers(Now now) {
     for (const Guid& endpoint : graph_->take_news())
         ingest_->writers().on_described(endpoint);
+    if (graph_->take_has_new_tool()) replay_->writers().on_tool_found();
     // While the store takes no more, a successor's samples have not been submitted.
     if (context_.store_blocked) return;
     const SourceTable::Changes changes = publishers_->settle();

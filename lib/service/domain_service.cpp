@@ -78,13 +78,14 @@ DomainService::DomainService(DomainOptions options, EventLog& events, RateLimit&
     launches_ = std::make_unique<LaunchTable>(
         context_,
         LaunchTable::Parts{options_, ingest, *graph_, sources, publishers_->cover_ends()});
-    cover_ = std::make_unique<CoverJudge>(sources, *launches_);
+    cover_ = std::make_unique<CoverJudge>(groups_, sources, *launches_);
     ingest_ = std::make_unique<Ingest>(context_, ingest, *graph_, *publishers_);
     services_ = std::make_unique<PeerServices>(
         context_, replay, announcement(options_, Side::replay, numbers_.of(Side::replay)));
     replay_ = std::make_unique<Replay>(context_,
                                        replay,
                                        ingest,
+                                       *graph_,
                                        *publishers_,
                                        *launches_,
                                        *cover_,
@@ -277,7 +278,8 @@ DomainOptions DomainService::successor() const {
     options.random_seed = options_.random_seed;
     options.own_addresses = gate_.own_addresses();
     options.host_name = options_.host_name;
-    options.process_group_of = options_.process_group_of;
+    options.find_process = options_.find_process;
+    options.watch_process = options_.watch_process;
     options.control_group_of = options_.control_group_of;
     options.last_ticket = context_.last_ticket;
     options.given_types = topics_->given_types();

@@ -106,6 +106,8 @@ class DomainService {
     void receive(Side side, ByteView datagram, const Locator& from, Now now, IpAddress at = {});
     // The network says that nobody listens at `locator` any more.
     void unreachable(Side side, const Locator& locator, Now now);
+    // See DomainOptions::watch_process. Unless `is_final`, a call with the exit status follows.
+    void on_process_ended(std::uint32_t id, ProcessEnd end, bool is_final, Now now);
     // What is to be sent from the ports of that participant.
     [[nodiscard]] std::optional<rtps::Transmit> next_transmit(Side side);
     void complete(store::Completion completion, Now now);

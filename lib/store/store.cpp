@@ -108,6 +108,12 @@ struct Store::Impl : LoadedStore {
     void execute(const WriterGone& command, Out& out) { writers.gone(command, out); }
     void execute(const ResumeWriter& command, Out& out) {
         writers.resume(command, arrivals.next() - 1, out);
+        if (!command.wants_value) return;
+        const std::size_t answer = out.size() - 1;
+        const Arrival last = std::get<WriterResumed>(out[answer]).writer.last_arrival;
+        for (const ReadSample& sample : reader.read({0, command.group, {last}}, out).samples)
+            std::get<WriterResumed>(out[answer])
+                .value.assign(sample.payload.begin(), sample.payload.end());
     }
     void execute(const WriterRestarted& command, Out& out) { writers.restarted(command, out); }
     void execute(const UpdateOwners& command, Out& out) { writers.update_owners(command, out); }

@@ -72,6 +72,14 @@ std::set<std::string> placed_frames(ByteView payload) {
     return frames;
 }
 
+std::map<std::string, std::string> parent_frames(ByteView payload) {
+    std::map<std::string, std::string> parents;
+    for (const Transform& transform : parse_transforms(payload).transforms)
+        parents[transform.frame] =
+            transform.parent.substr(transform.parent.starts_with('/') ? 1 : 0);
+    return parents;
+}
+
 Buffer timeless_transforms(ByteView payload) {
     Buffer result;
     ByteWriter out(result);

@@ -3,6 +3,7 @@
 
 #include "base/bytes.hpp"
 
+#include <map>
 #include <set>
 #include <string>
 
@@ -12,6 +13,8 @@ inline constexpr std::size_t max_transforms = 10'000;  // of one message, and of
 
 // The child frames of the message; empty if the payload is no TFMessage, or has too many.
 [[nodiscard]] std::set<std::string> placed_frames(ByteView payload);
+// The same, each with its parent frame.
+[[nodiscard]] std::map<std::string, std::string> parent_frames(ByteView payload);
 // The frames and poses of the message, without its times and padding; empty likewise.
 [[nodiscard]] Buffer timeless_transforms(ByteView payload);
 // The same message without the transforms of these child frames.

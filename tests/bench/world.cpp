@@ -3,6 +3,7 @@
 #include "numbers.hpp"
 
 #include "control/client.hpp"
+#include "support/cover_all.hpp"
 #include "support/places.hpp"
 
 #include <fmt/format.h>
@@ -61,7 +62,8 @@ World::World(const std::string& parent, const Service& service)
     fs::create_directory(directory_ / "run");
     std::ofstream config(directory_ / "durabilityd.yaml");
     if (service.has_packaged_rules) {
-        config << std::ifstream(test::source_path("config/conf.d/zz-ros2.yaml")).rdbuf();
+        config << std::ifstream(test::source_path("config/conf.d/zz-ros2.yaml")).rdbuf() << "  - "
+               << test::rule_that_covers_all << "\n";
         return;
     }
     config << fmt::format(

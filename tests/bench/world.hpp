@@ -51,7 +51,7 @@ struct Service {
     std::string after{"any_end"};
     std::string flush{"0s"};
     bool secured{false};             // the daemon and all peers, with the governance of SROS 2
-    bool has_packaged_rules{false};  // in place of all of the above, in the domain of ros_node
+    bool has_packaged_rules{false};  // and cover for all topics, instead of the above; in domain 0
 };
 
 // What a daemon retains, over all topics.

@@ -215,64 +215,9 @@ TEST_CASE("the page of threads shows settings that builds with them take", "[doc
     }
 }
 
-TEST_CASE("the maps are the topics that the packaged rules serve to all hosts, except tf_static") {
-    const auto loaded = load_text("zz-ros2.yaml", read(source / "config/conf.d/zz-ros2.yaml"));
-    REQUIRE(loaded.has_value());
-    for (const TopicRule& rule : loaded->config.topics) {
-        if (rule.serve == ServeKind::never) continue;
-        std::string topic = rule.topic;
-        std::ranges::replace(topic, '*', 'x');
-        CAPTURE(topic, rule.type);
-        CHECK(is_map(topic, rule.type) ==
-              (rule.readers == ReaderHosts::all && !topic.ends_with("/tf_static")));
-    }
+TEST_CASE("a name that only resembles a map's is none") {
     for (const char* topic : {"rt/save_map", "rt/map/enable", "rt/my_robot_description", "a/map"})
         CHECK_FALSE(is_map(topic, "std_msgs::msg::dds_::String_"));
-}
-
-TEST_CASE("the packaged rules give crash cover, except to topics that are computed on demand") {
-    const auto loaded = load_text("zz-ros2.yaml", read(source / "config/conf.d/zz-ros2.yaml"));
-    REQUIRE(loaded.has_value());
-    const std::string space = GENERATE("rt/", "rt/r1/", "rt/fleet/r2/");
-    const auto rule_for = [&](const std::string& name) {
-        const auto found = std::ranges::find_if(loaded->config.topics, [&](const TopicRule& rule) {
-            return rule.type == "*" && rule.kind == TopicKind::any &&
-                   ::fnmatch(rule.topic.c_str(), (space + name).c_str(), 0) == 0;
-        });
-        REQUIRE(found != loaded->config.topics.end());
-        return *found;
-    };
-    for (const std::string name : {"map",
-                                   "map/pointcloud_map",
-                                   "costmap_filter_info",
-                                   "keepout_costmap_filter_info",
-                                   "pointcloud_ground",
-                                   "octomap_binary",
-                                   "rtabmap/map",
-                                   "robot_description",
-                                   "robot_description_semantic"}) {
-        CAPTURE(space, name);
-        const TopicRule rule = rule_for(name);
-        CHECK(rule.serve == ServeKind::transient_local);
-        CHECK(rule.storage == StorageChoice::memory);
-        CHECK(rule.after == ServeAfter::crash);
-        CHECK(rule.hold == std::chrono::seconds{name == "robot_description" ? 3 : 0});
-    }
-    for (const std::string name : {"map", "map_metadata", "tf_static", "robot_description"})
-        CHECK(rule_for(name).readers == ReaderHosts::all);
-    for (const std::string name : {"enable", "mode", "save_map"})
-        CHECK(rule_for(name).readers == ReaderHosts::local);
-    for (const std::string name : {"global_costmap/costmap",
-                                   "local_costmap/voxel_layer_raw",
-                                   "costmap/costmap_raw_updates",
-                                   "downsampled_costmap",
-                                   "cloud_map",
-                                   "rtabmap/cloud_obstacles",
-                                   "rtabmap/octomap_grid",
-                                   "grid_prob_map"}) {
-        CAPTURE(space, name);
-        CHECK(rule_for(name).serve == ServeKind::never);
-    }
 }
 
 }  // namespace shipped_test

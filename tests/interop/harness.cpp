@@ -1,5 +1,6 @@
 #include "harness.hpp"
 
+#include "support/cover_all.hpp"
 #include "support/places.hpp"
 #include "support/run_tool.hpp"
 
@@ -342,6 +343,11 @@ bool has_settled(const World& world, const std::string& topic) {
 
 std::string not_acknowledged(Process& publisher) {
     return publisher.wait_line("ACKED ", patience) ? std::string() : publisher.output();
+}
+
+void cover_all_topics(const World& world) {
+    std::ofstream(world.directory() / "conf.d" / file_that_covers_all)
+        << "topics: [" << test::rule_that_covers_all << "]\n";
 }
 
 void meet(Process& publisher, Fate fate) {

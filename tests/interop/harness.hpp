@@ -167,4 +167,8 @@ std::string_view name(Fate fate);
 // Lets a publisher live, asks it to end, or kills it. Returns when it has happened.
 void meet(test::Process& publisher, Fate fate);
 
+// Adds the changelog's rule that gives every latched topic crash cover, behind the packaged rules.
+void cover_all_topics(const World& world);
+inline constexpr std::string_view file_that_covers_all = "zzz-cover-all.yaml";
+
 }  // namespace durability::interop

@@ -96,7 +96,8 @@ TEST_CASE("latched topics of a ROS 2 robot outlive their nodes by the rules that
     World world;
     use_packaged_rules(world);
     world.start_daemon();
-    const auto companion = node(world, Vendor::cyclone, {"rt/mode", newest_only[0].type}, 1);
+    const auto companion =
+        node(world, Vendor::cyclone, {"rt/upstairs/map", newest_only[1].type}, 1);
     int round = 0;
     for (const Vendor vendor : both_vendors) {
         ++round;
@@ -273,6 +274,7 @@ TEST_CASE("every latched ROS 2 topic can be kept, and services, actions and logs
           "[ros]") {
     World world;
     use_packaged_rules(world);
+    cover_all_topics(world);
     world.start_daemon();
     for (const Vendor vendor : both_vendors) {
         check_excluded(world, vendor, "transient_local");
@@ -286,8 +288,9 @@ TEST_CASE("every latched ROS 2 topic can be kept, and services, actions and logs
     check_excluded(world, Vendor::cyclone, "transient");
     const auto costmap =
         unheard(world, Vendor::cyclone, "rt/local_costmap/costmap", "transient_local");
-    CHECK_THAT(run_tool_until(world, {"explain", "/local_costmap/costmap"}, {"serve: never"}),
-               Contains("/local_costmap/costmap in domain"));
+    CHECK_THAT(
+        run_tool_until(world, {"explain", "/local_costmap/costmap"}, {"leaves the topic out"}),
+        Contains("/local_costmap/costmap in domain"));
     CHECK(run_tool(world, {"topics", "--names"}) ==
           "/dock_cyclone\n/dock_fastdds\n/local_costmap/costmap\n");
     world.stop_daemon();

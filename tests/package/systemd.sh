@@ -191,6 +191,7 @@ done
 exec peer_\$1 pub $node_options --topic rt/\$1/events --node \$2 --count 0 < <(sleep 100)
 END
     chmod 755 "$root/usr/local/bin/launch"
+    type_in "sudo durabilityctl keep --after-crash '/*/enable'"
     as_root systemd-run -q --uid robot -u cyclone -p KillSignal=SIGKILL launch cyclone launch_ros_1
     as_root systemd-run -q --uid robot -u fastdds -p KillSignal=SIGKILL launch fastdds supervisor
     for node in {cyclone,fastdds}_{map,enable}; do await grep -qs ACKED "$home/$node.log"; done
@@ -202,6 +203,8 @@ END
     await explains /cyclone/enable 'its launch has ended'
     as_root kill -KILL "$(cat "$home/fastdds_map.pid")"
     late_subscribers /fastdds/map
+    # The sandbox lets the daemon read the exit status of another user's process.
+    if printf '%s\n' 6.15 "$(uname -r)" | sort -CV; then await explains /fastdds/map '(SIGKILL)'; fi
     as_root systemctl stop fastdds
 }
 

@@ -384,8 +384,10 @@ std::unique_ptr<Reader> CycloneParticipant::create_reader(Durability durability,
         need(dds_create_subscriber(participant_, group.get(), nullptr), "create subscriber");
     const Qos qos;
     fill_common(options_, durability, qos.get());
-    if (options_.announced_depth)
+    if (options_.announced_depth) {
+        if (!options_.node.empty()) name_node(participant_);
         dds_qset_history(qos.get(), DDS_HISTORY_KEEP_LAST, announced_depth(participant_, options_));
+    }
     const Listener listener(watcher);
     listen_to_reader(listener.get());
     const dds_entity_t reader =

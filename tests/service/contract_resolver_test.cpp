@@ -110,9 +110,9 @@ TEST_CASE("a writer that is not served hears why, by which rule, and what helps"
         "PERSISTENT");
     CHECK(weak.cure == "let the writer offer PERSISTENT, or give that rule serve: transient");
 
-    const auto latched = explain(judge(nullptr, "rt/map", DurabilityKind::transient_local),
+    const auto latched = explain(judge(nullptr, "map", DurabilityKind::transient_local),
                                  nullptr,
-                                 "rt/map",
+                                 "map",
                                  DurabilityKind::transient_local);
     CHECK(latched.text ==
           "the writer offers TRANSIENT_LOCAL, and the weakest durability served by default is "

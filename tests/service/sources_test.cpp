@@ -138,7 +138,7 @@ TEST_CASE("SourceTable: a closed port silences a writer until it answers or is r
     run.start(first, "/node");
     const SourceWriter& writer = run.group.writers.at(first);
     REQUIRE(run.sources.on_end(run.group, first, End::crash, run.now.mono));
-    run.sources.on_port_closed(first);
+    run.sources.on_port_closed(run.group, first);
     CHECK(run.sources.is_silent(run.group, writer));
     CHECK(run.sources.has_crashed(first));
     CHECK(run.sources.live_sources("rt/mode").empty());

@@ -1,5 +1,5 @@
-// A robot with the packaged rules, and a laptop beside it. A test that makes one runs once for each
-// vendor.
+// A robot on which every latched topic has crash cover, and a laptop beside it. A test that makes
+// one runs once for each vendor.
 #pragma once
 
 #include "sim/days/ros_process.hpp"
@@ -18,7 +18,7 @@ struct CoveredRobot {
     CoveredRobot() {
         world.use_hosts(2);
         world.use_bridge();
-        world.config = packaged_config();
+        world.config = covering_config();
     }
     void start_daemon() {
         world.start_daemon();

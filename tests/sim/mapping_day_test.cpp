@@ -9,6 +9,8 @@ using namespace durability;
 using namespace durability::test;
 
 struct Robot : CoveredRobot {
+    bool is_kept{false};
+
     // The rules of a file in conf.d, which precede the packaged ones.
     void add_rules(const std::string& file, const std::string& text) {
         const auto loaded = config::load_text("/etc/durabilityd/conf.d/" + file, text);
@@ -22,7 +24,7 @@ struct Robot : CoveredRobot {
     }
     // SLAM crashes under crash cover, or exits while its map is kept.
     void leave_map() {
-        const bool is_kept = GENERATE(false, true);
+        is_kept = GENERATE(false, true);
         UNSCOPED_INFO("kept: " << is_kept);
         if (is_kept) keep_map();
         start_daemon();
@@ -82,6 +84,13 @@ TEST_CASE_METHOD(Robot, "an old map waits for the first one of a live publisher"
     }
     SECTION("it stays inactive") {
         world.run(1500ms);
+        CHECK(heard_by(amcl) == (is_kept ? "1" : ""));
+        world.run(10min);
+        CHECK(heard_by(amcl) == (is_kept ? "1" : ""));
+    }
+    SECTION("it crashes") {
+        server.crash();
+        world.run(25s);
         CHECK(heard_by(amcl) == "1");
     }
     SECTION("it exits") {
@@ -143,7 +152,7 @@ TEST_CASE_METHOD(Robot, "a process that left long before a crash ends no cover",
     const bool is_child = GENERATE(true, false);
     const bool has_launcher = GENERATE(false, true);
     const auto [is_clean, pause, expected] = GENERATE(table<bool, Duration, std::string>(
-        {{true, 15100ms, "1"}, {true, 10min, "1"}, {true, 14s, ""}, {false, 60s, ""}}));
+        {{true, 5100ms, "1"}, {true, 10min, "1"}, {true, 4s, ""}, {false, 60s, ""}}));
     const bool restarts_daemon = pause == 10min;
     CAPTURE(is_child, has_launcher, is_clean, pause.count());
     start_daemon();
@@ -151,7 +160,7 @@ TEST_CASE_METHOD(Robot, "a process that left long before a crash ends no cover",
     if (has_launcher) launcher.emplace(start("launch_ros_41", 1));
     RosProcess slam = latch("slam", "/map", {1}, 1);
     world.run(30s);
-    RosProcess passer = is_child ? start("map_saver", 1) : latch("teleop", "/mode", {1});
+    RosProcess passer = is_child ? start("helper", 1) : latch("teleop", "/mode", {1});
     world.run(1s);
     is_clean ? passer.exit() : passer.crash();
     world.run(pause);
@@ -170,8 +179,12 @@ TEST_CASE_METHOD(Robot, "map_saver on another host gets the map within its 2 s",
     world.network.host_link.delay = GENERATE(Duration{500us}, Duration{50ms});
     start_daemon();
     latch("slam", "/map", {1}).crash();
-    const RosProcess viewer(world, {"rviz", vendor, {1}});
-    world.run(GENERATE(0s, 30s));
+    RosProcess viewer(world, {"rviz", vendor, {1}});
+    if (GENERATE(false, true)) {
+        world.run(5s);
+        viewer.crash();
+    }
+    world.run(GENERATE(0s, 15s, 30s));
     const AppReader& saver = RosProcess(world, {"map_saver", vendor, {1}}).subscribe("/map");
     world.run(1500ms);
     CHECK(heard_by(saver) == "1");
@@ -193,7 +206,7 @@ TEST_CASE_METHOD(Robot, "a host that comes into reach is asked for its publisher
 
 TEST_CASE_METHOD(Robot, "a writer's cleanup delay does not shorten what is kept", "[mapping]") {
     // As `keep` writes it for a ROS 2 topic and a DDS topic, by hand, and without that promise.
-    const auto [file, topic, rule, is_kept] =
+    const auto [file, topic, rule, stays] =
         GENERATE(table<std::string, std::string, std::string, bool>({
             {"keep-map.yaml", "rt/map", "topic: /map, serve: transient_local, storage: disk", true},
             {"keep-map.yaml", "map", "topic: map, serve: transient_local, storage: disk", true},
@@ -215,7 +228,7 @@ TEST_CASE_METHOD(Robot, "a writer's cleanup delay does not shorten what is kept"
     }
     const AppReader& late = world.create_reader(world.start_application(vendor, place), {topic});
     world.run(15s);
-    CHECK(late.count() == (is_kept ? 1U : 0U));
+    CHECK(late.count() == (stays ? 1U : 0U));
 }
 
 }  // namespace mapping_day_test

@@ -15,7 +15,7 @@ struct Robot {
 
     explicit Robot(ServeAfter after) {
         world.use_hosts(2);
-        world.config = packaged_config();
+        world.config = covering_config();
         serve_after(after);
         world.start_daemon();
         world.run(5s);

@@ -61,7 +61,7 @@ TEST_CASE("a latched Fast DDS writer that announces its depth keeps it after a c
     CAPTURE(is_kept, is_second);
     World world;
     world.use_hosts(1);
-    world.config = packaged_config();
+    world.config = covering_config();
     if (is_kept) world.config.topics = World().config.topics;
     world.start_daemon();
     world.run(5s);

@@ -26,8 +26,11 @@ TEST_CASE_METHOD(CoveredRobot, "the replay writer exists only while it serves", 
         RosProcess sibling = start("sibling", 1 + round);
         latch("panel", "/mode", {2 + round}, 1 + round).crash();
         world.run(25s);
-        CHECK(publishers_for(recorder, "/mode") == 1);
+        RosProcess late = start("late");
+        late.subscribe("/mode");
         CHECK(echo("/mode") == std::to_string(2 + round));
+        CHECK(publishers_for(late, "/mode") == 1);
+        CHECK(publishers_for(recorder, "/mode") == 0);
         if (round == 0) sibling.exit();
         if (round == 1) latch("guard", "/mode", {9}).exit();
         if (round == 2) {
@@ -38,7 +41,8 @@ TEST_CASE_METHOD(CoveredRobot, "the replay writer exists only while it serves", 
             world.start_daemon();
         }
         world.run(6s);
-        CHECK(publishers_for(recorder, "/mode") == 0);
+        CHECK(publishers_for(late, "/mode") == 0);
+        late.exit();
     }
     CHECK(heard_by(present) == "1 2 3 9 4");
     CHECK(lines_of(EventKind::ReaderStalled).empty());
@@ -67,9 +71,9 @@ TEST_CASE_METHOD(CoveredRobot, "the replay writer goes when its samples expire",
     for (TopicRule& rule : world.config.topics)
         rule.contract.max_age = 5min;
     start_daemon();
+    latch("panel", "/mode", {1}).crash();
     RosProcess recorder = start("recorder");
     recorder.subscribe("/mode");
-    latch("panel", "/mode", {1}).crash();
     world.run(4min);
     CHECK(publishers_for(recorder, "/mode") == 1);
     world.run(4min);
@@ -240,7 +244,7 @@ TEST_CASE_METHOD(CoveredRobot, "each topic's event says which node ended, and ho
     const WriterStatus crashed = world.daemon().explain("rt/x").groups.at(0).ended_writers.at(0);
     CHECK(crashed.owner.node == "/a");
     CHECK(crashed.is_served);
-    CHECK(describe_end(crashed.owner) == "crashed 26 s ago");
+    CHECK(describe_end(crashed.owner) == "crashed 26 s ago (SIGKILL)");
     CHECK(why_withheld("/w") == "its publisher exited cleanly");
 
     // A node that ends again and again is one subject.

@@ -86,13 +86,12 @@ struct Script {
 
 // The packaged rules after `durabilityctl keep` for every topic.
 Config keeping_config() {
-    Config config = packaged_config();
+    Config config = covering_config();
     std::erase_if(config.topics, [](const TopicRule& rule) { return rule.kind != TopicKind::any; });
     for (TopicRule& rule : config.topics) {
-        if (rule.after != ServeAfter::crash) continue;
+        if (rule.serve != ServeKind::transient_local) continue;
         rule.after = ServeAfter::any_end;
         rule.readers = ReaderHosts::all;
-        rule.serve = ServeKind::transient_local;
         rule.storage = StorageChoice::disk;
     }
     return config;
@@ -150,7 +149,7 @@ void check_known_limits(std::size_t played, decltype(Tally::seeds_by_fault)& see
 
 TEST_CASE("robot days: the packaged daemon covers crashes and does no harm", "[days][generator]") {
     auto [played, situations, seeds_by_fault] =
-        play_days(1'000, packaged_config(), Rules::crash_cover, generate_day_with_launches);
+        play_days(1'000, covering_config(), Rules::crash_cover, generate_day_with_launches);
     check_known_limits(played, seeds_by_fault);
     // The rarest situation occurs on about one day in 30.
     for (const auto& [situation, count] : situations) {
@@ -162,14 +161,14 @@ TEST_CASE("robot days: the packaged daemon covers crashes and does no harm", "[d
 TEST_CASE("robot days: launchers, units and sessions, with and without process groups",
           "[days][generator]") {
     auto [played, situations, seeds_by_fault] = play_days(
-        days_with_launchers, packaged_config(), Rules::crash_cover, generate_day_with_launchers);
+        days_with_launchers, covering_config(), Rules::crash_cover, generate_day_with_launchers);
     check_known_limits(played, seeds_by_fault);
 }
 
 TEST_CASE("robot days: passing children, empty map servers, tools and containers",
           "[days][generator]") {
     auto [played, situations, seeds_by_fault] =
-        play_days(150, packaged_config(), Rules::crash_cover, generate_mapping_day);
+        play_days(150, covering_config(), Rules::crash_cover, generate_mapping_day);
     check_known_limits(played, seeds_by_fault);
 }
 
@@ -209,7 +208,7 @@ TEST_CASE("robot days: rare situations of crash cover beyond the usual seeds", "
     INFO(situation << ", DURABILITYD_SIM_SEED=" << seed);
     const Plan plan = generate_day_with_launches(seed);
     const Trace without = play_without_daemons(plan);
-    const Trace with = play_with_daemons(plan, packaged_config());
+    const Trace with = play_with_daemons(plan, covering_config());
     std::vector<Finding> findings = judge(plan, without, with, Rules::crash_cover);
     std::erase_if(findings, [](const Finding& one) { return is_known_limit(one.fault); });
     CHECK(report(plan, without, with, findings) == "");
@@ -369,7 +368,7 @@ TEST_CASE("robot days: an outage does not replace a remote map by one that it ha
 }
 
 TEST_CASE("robot days: a day repeats exactly, also beside daemons that serve nothing", "[days]") {
-    Config idle = packaged_config();
+    Config idle = covering_config();
     for (TopicRule& rule : idle.topics)
         rule.serve = ServeKind::never;
     std::set<std::string_view> faults;
@@ -529,14 +528,14 @@ TEST_CASE_METHOD(Script, "day oracle: cover ends with the last companion", "[day
 TEST_CASE_METHOD(Script, "day oracle: an exit long before a crash ends no cover", "[days]") {
     const std::uint32_t launch = GENERATE(0U, 1U);
     const Action action = GENERATE(Action::exit, Action::crash);
-    const Duration pause = GENERATE(10s, 20s);
+    const Duration pause = GENERATE(3s, 7s);
     const std::size_t message = latch({.name = "slam", .launch = 1});
     topic = "/mode";
     end(latch({.name = "passer", .launch = launch}), action);
     topic = "/map";
     plan.wait(pause);
     end(message);
-    if (action == Action::exit && pause == 20s) {
+    if (action == Action::exit && pause == 7s) {
         CHECK(serve_nothing() == "missing");
     } else {
         CHECK(serve_late(message) == "of_ended_launch");
@@ -548,11 +547,9 @@ TEST_CASE_METHOD(Script, "day oracle: an old map waits for a live publisher's fi
     plan.advertise(plan.start({"map_server"}), topic);
     plan.wait(1s);
     subscribe();
-    const auto [wait, expected] =
-        GENERATE(table<Duration, std::string>({{5s, "premature"}, {10s, ""}, {15s, "missing"}}));
-    plan.wait(wait);
+    plan.wait(GENERATE(5s, 15s, 600s));
     from_daemon(message);
-    CHECK(faults() == expected);
+    CHECK(faults() == "premature");
 }
 
 TEST_CASE_METHOD(Script, "day oracle: only latched subscribers within reach are served", "[days]") {

@@ -79,7 +79,8 @@ void SimDaemon::begin_service(service::DomainOptions options, store::Inventory i
         events_.on_trace("the service starts");
     }
     options.credentials = addresses_.credentials;
-    options.process_group_of = addresses_.process_group_of;
+    options.find_process = addresses_.find_process;
+    options.watch_process = addresses_.watch_process;
     options.take(std::move(inventory));
     for (const service::Side side : {service::Side::ingest, service::Side::replay}) {
         const auto port = static_cast<std::uint16_t>(addresses_.locators[side].port);

@@ -30,7 +30,9 @@ struct DaemonAddresses {
     // What the runtime directory holds; nothing: the participant must be a new one.
     service::PerSide<std::optional<security::StoredKeys>> keys{};
     bool has_bridge{false};  // for containers; the ports are announced there too
-    std::function<std::uint32_t(const discovery::ParticipantData&)> process_group_of{};
+    // See service::DomainOptions.
+    std::function<service::LocalProcess(const discovery::ParticipantData&)> find_process{};
+    std::function<bool(std::uint32_t)> watch_process{};
 };
 
 class SimDaemon {
@@ -60,6 +62,9 @@ class SimDaemon {
     }
     void unreachable(service::Side side, const Locator& locator, Now now) {
         service_->unreachable(side, locator, now);
+    }
+    void on_process_ended(std::uint32_t id, ProcessEnd end, Now now) {
+        service_->on_process_ended(id, end, true, now);
     }
     void start_sync(Now now) { service_->start_sync(now); }
     void turn(Now now);

@@ -6,6 +6,7 @@
 #include <catch2/catch.hpp>
 
 #include <algorithm>
+#include <csignal>
 
 namespace durability::test {
 namespace {
@@ -96,8 +97,15 @@ void World::use_hosts(std::size_t count) {
         host.address = 0x0a010001U + static_cast<std::uint32_t>(which);
         host.addresses.has_loopback = true;
         host.addresses.host_name = "host" + std::to_string(which);
-        host.addresses.process_group_of = [this](const discovery::ParticipantData& participant) {
-            return process_groups_[participant.guid.prefix];
+        host.addresses.find_process = [this](const discovery::ParticipantData& participant) {
+            return local_processes_[participant.guid.prefix];
+        };
+        host.addresses.watch_process = [this](std::uint32_t id) {
+            return kernel != Kernel::tells_nothing &&
+                   std::ranges::any_of(processes_, [&](const auto& process) {
+                       return process->alive &&
+                              local_processes_[process->application->prefix()].id == id;
+                   });
         };
         give_addresses(host);
     }
@@ -282,7 +290,9 @@ Application& World::start_application(VendorId vendor,
                                       choice);
     if (applications_describe_types) process->application->describe_types(now_);
     if (vendor == vendor::opendds) process->application->announce_placeholder_locator(now_);
-    if (reveals_process_groups) process_groups_[process->application->prefix()] = group;
+    // No process has the id of a group, so none leads one.
+    if (reveals_process_groups)
+        local_processes_[process->application->prefix()] = {0x10000U + port, group};
     locators_.push_back(Locator::udp_v4(address, port));
     processes_.push_back(std::move(process));
     turn_all();
@@ -318,7 +328,9 @@ World::Process& World::process_of(const Application& application) const {
 
 // The application's memory stays for the test to look at; it neither hears nor says anything any
 // more.
-void World::end_application(Application& application, Ending ending) {
+void World::end_application(Application& application,
+                            Ending ending,
+                            std::optional<ProcessEnd> status) {
     Process& process = process_of(application);
     if (ending != Ending::killed) {
         application.goodbye();
@@ -332,6 +344,22 @@ void World::end_application(Application& application, Ending ending) {
     if (!is_last) return;
     network.set_locators(process.machine, {});
     network.close(process.machine);
+    const ProcessEnd usual = ending == Ending::killed
+                                 ? ProcessEnd{ProcessEnd::Kind::signaled, SIGKILL}
+                                 : ProcessEnd{ProcessEnd::Kind::exited};
+    // The goodbye is in the daemon's socket before the process has ended.
+    const Duration exiting = ending == Ending::killed ? 0ms : 1ms;
+    if (status != ProcessEnd{})
+        exits_.emplace(now_.mono + exiting, std::pair(&application, status.value_or(usual)));
+}
+
+void World::end_process(const Application& application, ProcessEnd status) {
+    const std::optional<Placement>& placement = process_of(application).placement;
+    const std::uint32_t id = local_processes_[application.prefix()].id;
+    if (!placement || id == 0 || !has_daemon(placement->host) || kernel == Kernel::tells_nothing)
+        return;
+    if (kernel == Kernel::tells_end) status = {ProcessEnd::Kind::unknown};
+    daemon(placement->host).on_process_ended(id, status, now_);
 }
 
 ModelWriter& World::create_writer(Application& application,
@@ -621,6 +649,7 @@ void World::turn_all() {
 
 MonoTime World::next_event() const {
     MonoTime due = network.next_arrival();
+    if (!exits_.empty()) due = std::min(due, exits_.begin()->first);
     for (const auto& host : hosts_) {
         MonoTime own = host->daemon ? host->daemon->next_deadline() : MonoTime::max();
         if (!host->nobody_there.empty()) own = now_.mono;
@@ -643,6 +672,8 @@ void World::step(MonoTime until) {
     if (busy_turns_ > max_turns_at_one_instant) FAIL("something is due at one instant for ever");
     while (const auto arrival = network.receive(now_.mono))
         deliver(*arrival);
+    for (; !exits_.empty() && exits_.begin()->first <= now_.mono; exits_.erase(exits_.begin()))
+        end_process(*exits_.begin()->second.first, exits_.begin()->second.second);
     turn_all();
 }
 

@@ -71,6 +71,13 @@ class World {
                                    const Placement& placement,
                                    std::uint32_t launch = 0);
     bool reveals_process_groups{true};  // of the applications that start from now on
+    // What a daemon learns of the end of a process that it has found.
+    enum class Kernel : std::uint8_t {
+        tells_status,
+        tells_end,
+        tells_nothing
+    };
+    Kernel kernel{Kernel::tells_status};
 
     // --- DDS Security, for those that start from now on; null: off. Not with a Placement.
     CredentialsPtr daemon_credentials;
@@ -115,7 +122,12 @@ class World {
     Application& start_local_application(VendorId vendor);
     // Another participant of the same process.
     Application& start_participant(const Application& process);
-    void end_application(Application& application, Ending ending);
+    // Without `status` the process exits with 0, or gets SIGKILL. Kind::none: it runs on.
+    void end_application(Application& application,
+                         Ending ending,
+                         std::optional<ProcessEnd> status = {});
+    // The kernel reports that end of the application's process.
+    void end_process(const Application& application, ProcessEnd status);
     ModelWriter& create_writer(Application& application,
                                const EndpointChoice& choice,
                                const ModelWriter* database = nullptr);
@@ -224,7 +236,8 @@ class World {
     std::vector<std::unique_ptr<Host>> hosts_;
     std::vector<std::unique_ptr<Process>> processes_;
     std::set<SimNetwork::Machine> isolated_;
-    std::map<GuidPrefix, std::uint32_t> process_groups_;
+    std::map<GuidPrefix, service::LocalProcess> local_processes_;
+    std::multimap<MonoTime, std::pair<const Application*, ProcessEnd>> exits_;  // to be reported
     std::vector<Locator> locators_;  // unicast, by machine
     std::map<Locator, Traffic> replayed_;
     std::map<Locator, Traffic> sent_;

@@ -111,7 +111,8 @@ enum class StorageChoice : std::uint8_t {
 // Which end of a TRANSIENT_LOCAL publisher its samples outlive.
 enum class ServeAfter : std::uint8_t {
     any_end,
-    crash  // crash cover: see durabilityd-ros2(7)
+    crash,          // crash cover: see durabilityd-ros2(7)
+    possible_crash  // also an end whose exit status is unknown, while the publisher's launch runs
 };
 // For how long the samples of an ended TRANSIENT_LOCAL publisher are served.
 enum class ServeUntil : std::uint8_t {
@@ -121,7 +122,8 @@ enum class ServeUntil : std::uint8_t {
 // The hosts whose readers are served. Containers on a bridge of this host count as local.
 enum class ReaderHosts : std::uint8_t {
     all,
-    local
+    local,
+    none  // the topic is only stored
 };
 // The topics that a rule matches, beside its patterns.
 enum class TopicKind : std::uint8_t {

@@ -25,6 +25,12 @@ struct TypeGiven {
     std::vector<Buffer> objects;
 };
 
+// The ids of a participant's process on this host. 0: not known.
+struct LocalProcess {
+    std::uint32_t id{0};
+    std::uint32_t group{0};  // of processes; it has the id of its leader
+};
+
 struct DomainOptions {
     std::uint32_t domain{0};
     Config config;
@@ -49,9 +55,11 @@ struct DomainOptions {
     std::string host_name;
     // What is on disk is from before the machine was started.
     bool is_first_of_boot{false};
-    // The process group of a participant on this host; 0, or no function: not known.
-    std::function<std::uint32_t(const discovery::ParticipantData&)> process_group_of;
-    // Likewise the id of its control group.
+    // The process of a participant on this host. May be null, as the next two.
+    std::function<LocalProcess(const discovery::ParticipantData&)> find_process;
+    // Asks for calls of DomainService::on_process_ended() with that id. False: none will come.
+    std::function<bool(std::uint32_t)> watch_process;
+    // The id of a local participant's control group; 0: not known.
     std::function<std::uint64_t(const discovery::ParticipantData&)> control_group_of;
     bool has_ipv6{false};  // the participants have IPv6 sockets
     // Whether network.ipv6 is off although ports of the domain are open for IPv6 on this host. May

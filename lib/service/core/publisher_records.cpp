@@ -1,11 +1,37 @@
 #include "service/core/publisher_records.hpp"
 
 #include "base/byte_reader.hpp"
+#include "base/byte_strings.hpp"
 #include "base/byte_writer.hpp"
 
 #include <utility>
 
 namespace durability::service {
+namespace {
+
+using ParentFrames = std::map<std::string, std::string>;
+
+Buffer encode_parents(const ParentFrames& parents) {
+    Buffer value;
+    ByteWriter out(value);
+    for (const auto& [child, parent] : parents) {
+        write_sized_text(out, child);
+        write_sized_text(out, parent);
+    }
+    return value;
+}
+
+ParentFrames decode_parents(ByteView value) {
+    ByteReader in(value);
+    ParentFrames parents;
+    while (in.ok() && in.remaining() > 0) {
+        std::string child = read_sized_text(in);
+        parents.emplace(std::move(child), read_sized_text(in));
+    }
+    return in.ok() ? parents : ParentFrames{};
+}
+
+}  // namespace
 
 void save_publisher(Context& context,
                     const Guid& source,
@@ -41,6 +67,13 @@ void save_publisher(Context& context,
         }
         context.save(store::RecordType::overtaken, source, std::move(value));
     }
+    if (publisher.parents != before.parents)
+        context.save(store::RecordType::parent_frames, source, encode_parents(publisher.parents));
+    if (publisher.process_end != before.process_end && publisher.process_end == ProcessEnd{}) {
+        context.erase(store::RecordType::process_end, source);
+    } else if (publisher.process_end != before.process_end) {
+        context.save(store::RecordType::process_end, source, encode(publisher.process_end));
+    }
     context.save(store::RecordType::publisher, source, encode(publisher));
     if (!publisher.is_imported && before.is_imported)
         context.erase(store::RecordType::imported, source);
@@ -67,6 +100,10 @@ void erase_publisher(Context& context,
         context.erase(store::RecordType::copied, source);
     if (removed.overtaken != Overtaken{} && kept.overtaken == Overtaken{})
         context.erase(store::RecordType::overtaken, source);
+    if (!removed.parents.empty() && kept.parents.empty())
+        context.erase(store::RecordType::parent_frames, source);
+    if (removed.process_end != ProcessEnd{} && kept.process_end == ProcessEnd{})
+        context.erase(store::RecordType::process_end, source);
     if (removed.location.scope != Scope{} && kept.location.scope == Scope{})
         context.erase(store::RecordType::scope, source);
     if (!encode_ipv6(removed.location).empty() && encode_ipv6(kept.location).empty())
@@ -93,6 +130,10 @@ void restore_extension(const store::Record& record, std::map<Guid, PublisherLife
         ByteReader in(record.value);
         lives[*source].publisher.overtaken = {{in.i32(), in.u32()}, {in.i32(), in.u32()}};
     }
+    if (const auto source = source_of_key(store::RecordType::parent_frames, record.key))
+        lives[*source].publisher.parents = decode_parents(record.value);
+    if (const auto source = source_of_key(store::RecordType::process_end, record.key))
+        lives[*source].publisher.process_end = decode_process_end(record.value);
 }
 
 Publisher with_extensions(Publisher decoded, const Publisher& known) {
@@ -102,6 +143,8 @@ Publisher with_extensions(Publisher decoded, const Publisher& known) {
     decoded.is_displaced = known.is_displaced;
     decoded.copied_through = known.copied_through;
     decoded.overtaken = known.overtaken;
+    decoded.parents = known.parents;
+    decoded.process_end = known.process_end;
     return decoded;
 }
 

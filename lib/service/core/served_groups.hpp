@@ -68,6 +68,7 @@ struct SourceWriter {
     // `samples` when it last lost its liveliness, and with that its instances. Set by OwnerWatch.
     std::optional<std::uint64_t> samples_at_lapse;
     std::uint64_t largest_sample{0};  // by sample_limit(), as its reader was last told
+    Buffer transforms;                // see joins_transforms(): the last message that was stored
 
     // Whether a link has hidden the writer since its creation, or its host's clock is behind.
     [[nodiscard]] bool is_found_late(WallTime now) const {
@@ -151,6 +152,8 @@ struct ServedGroup {
     // What the replay writer is announced as; its entity id is data.guid.entity.
     discovery::EndpointData replay;
     bool is_hidden{false};  // applications are not told of that writer; set by ReplayWriters
+    // With ServePolicy::hides_when_idle, the processes that are told of it; set by ReplayWriters.
+    std::set<GuidPrefix> shown_to;
     // SourceTable decides who is in these three, and describes the states.
     std::map<Guid, SourceWriter> writers;  // discovered writers, by endpoint GUID
     SourceSet returning;  // sources that were live when the daemon stopped, and are not back yet
@@ -183,6 +186,10 @@ struct ServedGroup {
     // Late readers wait until then, because samples wait for their ruling. Set by OwnerWatch.
     MonoTime undecided_until{MonoTime::min()};
 
+    // Whether the readers of that process are to match the replay writer.
+    [[nodiscard]] bool is_shown_to(const GuidPrefix& process) const {
+        return !is_hidden && (!policy.hides_when_idle || shown_to.contains(process));
+    }
     // The group has never had a sample, and gives way at limits.served_groups.
     [[nodiscard]] bool is_idle() const {
         return origin == Origin::writer && !has_data && authors.empty();

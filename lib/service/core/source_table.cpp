@@ -178,6 +178,7 @@ void SourceTable::remove_writer(ServedGroup& group,
         life->second.has_ended_unheard = is_unheard;
     }
     release_writer(group, writer);
+    if (group.policy.is_cover()) changes_.topics.insert(group.meta.key.topic);
     if (group.writers.empty()) group.unpublished_since = now;
 }
 
@@ -208,6 +209,7 @@ void SourceTable::on_alive(const ServedGroup& group,
     life->second.is_discovered = true;
     update(writer.source, [&](Publisher& publisher) {
         if (!publisher.is_live()) publisher.cover_end = Publisher::CoverEnd::none;
+        publisher.process_end = {};
         publisher.ended_at = MonoTime::min();
         publisher.origin = Publisher::Origin::discovered;
         publisher.is_displaced = false;
@@ -271,9 +273,10 @@ void SourceTable::on_run_ended(const Guid& source, MonoTime last_heard) {
     if (contains(source)) lives_.at(source).ended = std::max(lives_.at(source).ended, last_heard);
 }
 
-void SourceTable::on_port_closed(const Guid& source) {
+void SourceTable::on_port_closed(const ServedGroup& group, const Guid& source) {
     invariant(!of(source).is_live(), "a source with a closed port has ended");
-    closed_.try_emplace(source, ending_of(source));
+    if (closed_.try_emplace(source, ending_of(source)).second && group.policy.is_cover())
+        changes_.topics.insert(group.meta.key.topic);
 }
 
 SourceTable::Ending SourceTable::ending_of(const Guid& source) const {

@@ -92,7 +92,7 @@ class SourceTable {
     // False: the source has no row, or its end was known.
     bool on_end(ServedGroup& group, const Guid& source, Publisher::End end, MonoTime last_heard);
     // After on_end(): the evidence was a closed port, so discovery still lists the writer.
-    void on_port_closed(const Guid& source);
+    void on_port_closed(const ServedGroup& group, const Guid& source);
     // A participant that was last heard before `until` may have said a goodbye that went unheard.
     void on_deaf(MonoTime until) { deaf_until_ = until; }
 

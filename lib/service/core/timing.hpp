@@ -65,8 +65,8 @@ struct Timing {
     // For the participants of another host to answer announcements, also through Wi-Fi, which
     // delays multicast by up to 300 ms. An old value before theirs; mapping_day_test, as the next.
     static constexpr Duration host_answer = Milliseconds{500};
-    // For a publisher of a map to go from its creation to its first map, as a lifecycle node does
-    // when it is activated. The old map first.
+    // For a publisher of a kept map to go from its creation to its first map, as a lifecycle node
+    // does when it is activated. The old map first.
     static constexpr Duration first_map = Milliseconds{10'000};
     // For a process that vanished to return. Duplicates; absence_test.
     static constexpr Duration lost_process = std::chrono::hours{24};
@@ -74,9 +74,12 @@ struct Timing {
     // For the next process of a launch to start, where no process group tells. Cover that outlasts
     // its launch; launch_test, as the next three.
     static constexpr Duration launch_spread = Milliseconds{4'000};
-    // For the last process of a launch to end after the first. `ros2 launch` and Docker kill it
-    // after 10 s. Cover for a node that hangs at its shutdown.
-    static constexpr Duration launch_shutdown = Milliseconds{15'000};
+    // For the last process of a launch to end after the first, and for a process to end after its
+    // goodbye. `ros2 launch` waits this long after SIGINT. Cover for a node that is slow to stop.
+    static constexpr Duration launch_shutdown = Milliseconds{5'000};
+    // For the exit status of a process whose port has closed, which the kernel gives when the
+    // parent has reaped it. Cover for a node that was stopped; process_end_test.
+    static constexpr Duration exit_status = Milliseconds{500};
     // For a process to announce the endpoints that show whether it is one of ROS 2. A tool that
     // keeps a launch alive.
     static constexpr Duration graph_endpoints = Milliseconds{1'000};

@@ -58,6 +58,7 @@ Buffer encode(const LaunchMember& member) {
     out.i64(member.companions_left.time_since_epoch().count());
     write_sized_text(out, member.container);
     out.u64(member.control_group);
+    out.u8(member.has_error_exit ? 1 : 0);
     return value;
 }
 
@@ -83,6 +84,7 @@ std::optional<LaunchMember> decode_launch_member(ByteView value) {
         member.container = read_sized_text(in);
         member.control_group = in.u64();
     }
+    if (in.ok() && in.remaining() > 0) member.has_error_exit = in.u8() != 0;
     if (!in.ok()) return std::nullopt;
     return member;
 }

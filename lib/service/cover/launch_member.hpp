@@ -29,6 +29,7 @@ struct LaunchMember {
     MonoTime companions_left{MonoTime::min()};
     std::string container{};         // its address on a bridge; empty: it is in the host's network
     std::uint64_t control_group{0};  // the cgroup id of its socket; 0: not known
+    bool has_error_exit{false};      // see ProcessEnd::is_error_exit()
     friend bool operator==(const LaunchMember&, const LaunchMember&) = default;
 };
 

@@ -86,7 +86,7 @@ LaunchState state_of_launch(const LocalParticipants& all, const std::set<GuidPre
         if (!member.is_gone) running.witnesses.push_back(prefix);
         if (member.launcher != unknown_prefix) launcher = member.launcher;
         if (member.has_companions && member.covered_since != MonoTime::max() &&
-            !member.has_said_goodbye)
+            (!member.has_said_goodbye || member.has_error_exit))
             companions_left = std::max(companions_left, std::optional(member.companions_left));
     }
     if (!running.witnesses.empty()) return running;

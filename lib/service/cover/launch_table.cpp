@@ -3,8 +3,8 @@
 #include "base/invariant.hpp"
 #include "discovery/peer_facts.hpp"
 #include "model/cover_rule.hpp"
-#include "model/map_topics.hpp"
 #include "service/peers/precedence.hpp"
+#include "service/rules/topic_kind.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -66,6 +66,7 @@ void LaunchTable::restore(const store::Record& record) {
     member.is_gone = member.is_gone || parts_.options.is_first_of_boot;
     if (parts_.options.is_first_of_boot) member.last_heard = MonoTime::min();
     has_losses_ = true;
+    if (!member.is_gone) unwatched_[participant->prefix] = MonoTime::max();
     if (is_launcher(member)) return;
     launches_[member.launch].members.insert(participant->prefix);
     if (member.is_gone) asked_.emplace(member.launch, MonoTime::min());
@@ -103,11 +104,34 @@ void LaunchTable::on_found(const GuidPrefix& participant, MonoTime now) {
         if (!remote->confirmed || is_only_listed || !std::exchange(known->second.is_gone, false))
             return;
         known->second.found = now;
-        known->second.has_said_goodbye = false;
+        known->second.has_said_goodbye = known->second.has_error_exit = false;
+        unwatched_[participant] = MonoTime::max();
         save(participant);
-    } else if (!service_announcement(remote->data) &&
-               parts_.ingest.spdp().location_of(participant).is_on_this_machine()) {
+        return;
+    }
+    // A crashed participant is remembered until its lease expires, and must not join a launch.
+    const auto has_ended = [&](const Guid& source) {
+        return !remote->confirmed && parts_.sources.of(source).process_end != ProcessEnd{};
+    };
+    if (!service_announcement(remote->data) &&
+        parts_.ingest.spdp().location_of(participant).is_on_this_machine() &&
+        std::ranges::none_of(parts_.sources.sources_of(participant), has_ended))
         unidentified_.insert(participant);
+}
+
+// Until a remembered participant has answered, its process id may belong to another process.
+void LaunchTable::watch_restored() {
+    for (auto at = unwatched_.begin(); at != unwatched_.end();) {
+        auto& [prefix, first_heard] = *at;
+        const auto member = members_.find(prefix);
+        const bool is_gone = member == members_.end() || member->second.is_gone;
+        const discovery::RemoteParticipant* remote = parts_.ingest.spdp().find(prefix);
+        if (remote != nullptr) first_heard = std::min(first_heard, remote->heard);
+        const bool has_answered =
+            remote != nullptr && (remote->confirmed || remote->heard > first_heard);
+        if (!is_gone && has_answered && remote->user->is_on_this_host)
+            processes_.watch(remote->data, is_launcher(member->second));
+        at = is_gone || has_answered ? unwatched_.erase(at) : std::next(at);
     }
 }
 
@@ -139,12 +163,12 @@ void LaunchTable::admit(const discovery::RemoteParticipant& remote, Now now) {
     const WallTime announced = first_announcement(parts_.ingest.sedp(), prefix).value_or(now.wall);
     if (announced < now.wall)
         member.started = std::min(member.started, now.mono - (now.wall - announced));
-    if (parts_.options.process_group_of && remote.user->is_on_this_host)
-        member.process_group = parts_.options.process_group_of(remote.data);
+    member.node = parts_.graph.first_node_of(prefix);
+    if (remote.user->is_on_this_host)
+        member.process_group = processes_.watch(remote.data, is_launcher(member)).group;
     if (parts_.options.control_group_of && remote.user->is_on_this_host)
         member.control_group = parts_.options.control_group_of(remote.data);
     member.container = container_of(parts_.ingest.spdp().location_of(prefix));
-    member.node = parts_.graph.first_node_of(prefix);
     if (!is_launcher(member)) launches_[prefix].members.insert(prefix);
     save(prefix);
     companions_until_ = newcomers_[prefix] = after(now.mono, Timing::unreachable);
@@ -183,10 +207,51 @@ void LaunchTable::on_loss(const GuidPrefix& participant, MonoTime now) {
     }
     members_.at(participant).is_gone = has_losses_ = true;
     lost_.push_back(participant);
+    processes_.on_gone(participant, members_.at(participant).has_said_goodbye, now);
     if (members_.at(participant).found == MonoTime::min()) absent_.push_back(participant);
     find_companions();
     if (is_launcher(members_.at(participant))) parts_.cover_ends.on_launch_ended(participant);
     save(participant);
+}
+
+bool LaunchTable::on_process_ended(std::uint32_t id, ProcessEnd end, bool is_final, MonoTime now) {
+    bool seems_live = false;
+    for (const GuidPrefix& participant : processes_.on_ended(id, end, is_final, now)) {
+        const auto member = members_.find(participant);
+        if (member == members_.end() || member->second.is_gone) {
+            note_process_end(participant);
+        } else if (parts_.ingest.spdp().find(participant) != nullptr) {
+            // Only the closed port is proof, because the process may have been mistaken.
+            parts_.ingest.probe_participant(participant);
+            seems_live = true;
+        }
+        if (member == members_.end()) processes_.forget(participant);
+    }
+    return seems_live;
+}
+
+void LaunchTable::note_process_end(const GuidPrefix& participant) {
+    if (processes_.is_awaited(participant)) return;
+    const auto member = members_.find(participant);
+    const auto [end, time] = processes_.outcome_of(
+        participant, member == members_.end() ? MonoTime::min() : member->second.last_heard);
+    has_losses_ = true;
+    if (member != members_.end() && end.is_error_exit()) {
+        member->second.has_error_exit = true;
+        save(participant);
+    }
+    for (const Guid& source : parts_.sources.sources_of(participant)) {
+        const Publisher& known = parts_.sources.of(source);
+        // A node that runs on after it has deleted a publisher has withdrawn that one on purpose.
+        const bool is_withdrawn =
+            known.end == Publisher::End::exit &&
+            (known.ended_at == MonoTime::min() || is_long_before(known.ended_at, time));
+        // After a restart, the daemon loses a remembered participant once more.
+        const bool is_recorded = known.process_end.kind > end.kind;
+        if (time != MonoTime::min() && !is_withdrawn && !is_recorded)
+            parts_.sources.amend(source, [end = end](Publisher& one) { one.process_end = end; });
+    }
+    parts_.cover_ends.on_launch_changed(participant);
 }
 
 void LaunchTable::on_port_closed(const Locator& locator, MonoTime now) {
@@ -238,6 +303,7 @@ void LaunchTable::erase(const GuidPrefix& participant) {
     summaries_.clear();
     context_.erase(store::RecordKind::identity, member_key(participant));
     newcomers_.erase(participant);
+    processes_.forget(participant);
     members_.erase(participant);
 }
 
@@ -460,17 +526,18 @@ void LaunchTable::probe_some(std::vector<GuidPrefix> candidates, MonoTime now) {
 void LaunchTable::settle(GuidPrefix name, MonoTime now) {
     using Kind = LaunchState::Kind;
     Launch& launch = launches_.at(name);
-    const bool is_joining = std::ranges::any_of(
-        launch.members, [this](const GuidPrefix& one) { return newcomers_.contains(one); });
-    if (!is_joining && state_of(launch).kind == Kind::launcher_exited) {
-        keep_only_maps(launch);
+    const bool is_undecided = std::ranges::any_of(launch.members, [this](const GuidPrefix& one) {
+        return newcomers_.contains(one) || processes_.is_awaited(one);
+    });
+    if (!is_undecided && state_of(launch).kind == Kind::launcher_exited) {
+        keep_only_descriptions(launch);
         asked_[name] = next_round_ = now;
     }
     const LaunchState state = state_of(launch);
     const auto has_answered = [&](const GuidPrefix& one) { return heard(one) > asked_.at(name); };
     const bool awaits_goodbye =
         state.kind == Kind::launcher_lost && now < after(launch.last_loss, Timing::unreachable);
-    if (state.witnesses.empty() && !is_joining && !awaits_goodbye) {
+    if (state.witnesses.empty() && !is_undecided && !awaits_goodbye) {
         remove(name, state.kind != Kind::alone);
     } else if (std::ranges::any_of(state.witnesses, has_answered)) {
         asked_.erase(name);
@@ -481,14 +548,14 @@ void LaunchTable::settle(GuidPrefix name, MonoTime now) {
 }
 
 // From now on the child counts as a program that was started alone.
-void LaunchTable::keep_only_maps(const Launch& launch) {
+void LaunchTable::keep_only_descriptions(const Launch& launch) {
     for (const GuidPrefix& participant : launch.members) {
         for (const Guid& source : parts_.sources.sources_of(participant)) {
-            const auto is_its_map = [&](const ServedGroup* group) {
-                return group->authors.contains(source) && is_map(group->meta.key);
+            const auto is_its_description = [&](const ServedGroup* group) {
+                return group->authors.contains(source) && is_description(*group);
             };
             const std::string& topic = parts_.sources.life_of(source).topic;
-            if (std::ranges::none_of(context_.groups.of_topic(topic), is_its_map))
+            if (std::ranges::none_of(context_.groups.of_topic(topic), is_its_description))
                 parts_.cover_ends.end_cover(source, Publisher::CoverEnd::launch_ended);
         }
     }
@@ -520,7 +587,8 @@ void LaunchTable::remove_unneeded() {
     const auto is_needed = [this](const GuidPrefix& one) {
         const Member& member = members_.at(one);
         const auto launcher = members_.find(member.launcher);
-        return !member.is_gone || newcomers_.contains(one) || parts_.sources.has_samples_of(one) ||
+        return !member.is_gone || newcomers_.contains(one) || processes_.is_awaited(one) ||
+               parts_.sources.has_samples_of(one) ||
                (launcher != members_.end() && launcher->second.launch == one);
     };
     for (auto at = launches_.begin(); at != launches_.end();) {
@@ -553,6 +621,7 @@ void LaunchTable::prune(Launch& launch) {
 }
 
 void LaunchTable::tick(Now now) {
+    watch_restored();
     admit_identified(now);
     if (now.mono >= absent_due_) {
         absent_due_ = MonoTime::max();
@@ -569,7 +638,10 @@ void LaunchTable::tick(Now now) {
         for (const GuidPrefix& program : note_companion_end(
                  members_, participant, std::bind_front(&LaunchTable::ran_until, this)))
             save(program);
+        note_process_end(participant);
     }
+    for (const GuidPrefix& participant : processes_.tick(now.mono))
+        note_process_end(participant);
     for (auto at = asked_.begin(); at != asked_.end();)
         settle(at++->first, now.mono);
     if (std::exchange(has_losses_, false)) remove_unneeded();
@@ -577,7 +649,8 @@ void LaunchTable::tick(Now now) {
 
 MonoTime LaunchTable::next_deadline() const {
     const MonoTime survivors = shutdowns_over_.empty() ? MonoTime::max() : shutdowns_over_.front();
-    return std::min({next_round_, next_admission_, absent_due_, survivors});
+    return std::min(
+        {next_round_, next_admission_, absent_due_, survivors, processes_.next_deadline()});
 }
 
 LaunchTable::Summary LaunchTable::summary_of(const Launch& launch) const {

@@ -8,6 +8,7 @@
 #include "service/core/domain_options.hpp"
 #include "service/core/source_table.hpp"
 #include "service/cover/launch_state.hpp"
+#include "service/cover/process_table.hpp"
 #include "service/ros/cover_ends.hpp"
 #include "service/ros/ros_graph.hpp"
 
@@ -28,10 +29,11 @@ class LaunchTable {
         const DomainOptions& options;
         participant::Participant& ingest;
         const RosGraph& graph;
-        const SourceTable& sources;
+        SourceTable& sources;
         CoverEnds& cover_ends;
     };
-    LaunchTable(Context& context, const Parts& parts) : context_(context), parts_(parts) {}
+    LaunchTable(Context& context, const Parts& parts)
+        : context_(context), parts_(parts), processes_(parts.options) {}
 
     // Ignores records of other kinds.
     void restore(const store::Record& record);
@@ -43,6 +45,8 @@ class LaunchTable {
     void on_lost(const discovery::ParticipantLost& lost, MonoTime now);
     void on_publishers_changed(const std::string& topic, MonoTime now);
     void on_port_closed(const Locator& locator, MonoTime now);
+    // See DomainService::on_process_ended(). True: a participant of the process still seems live.
+    bool on_process_ended(std::uint32_t id, ProcessEnd end, bool is_final, MonoTime now);
     // Probes the participant's launch until one of its witnesses answers.
     void ask(const GuidPrefix& participant, MonoTime now);
     // Once per turn of the loop.
@@ -60,6 +64,10 @@ class LaunchTable {
     // Of the participant's launch, which may be that participant alone. Nothing: the launch has
     // ended, or is not known.
     [[nodiscard]] std::optional<Status> status_of(const GuidPrefix& participant) const;
+    // See ProcessTable::is_awaited().
+    [[nodiscard]] bool awaits_exit_status(const GuidPrefix& participant) const {
+        return processes_.is_awaited(participant);
+    }
     // The members of the participant's launch, also those that have gone, then its launcher and the
     // companions that its cover depends on. Empty as for status_of().
     [[nodiscard]] std::vector<std::pair<GuidPrefix, LaunchMember>> members_with(
@@ -79,6 +87,7 @@ class LaunchTable {
     };
     [[nodiscard]] Summary summary_of(const Launch& launch) const;
 
+    void watch_restored();
     void admit_identified(Now now);
     void admit(const discovery::RemoteParticipant& remote, Now now);
     // Merges the newcomer's launch with those that it is known to belong to. Returns the
@@ -102,10 +111,12 @@ class LaunchTable {
     void probe_round(MonoTime now);
     void probe_some(std::vector<GuidPrefix> candidates, MonoTime now);
     void on_loss(const GuidPrefix& participant, MonoTime now);
+    // Sets Publisher::process_end for the sources of a participant that has gone.
+    void note_process_end(const GuidPrefix& participant);
     void note_replaced(MonoTime now);
     void probe_survivors();
     void settle(GuidPrefix name, MonoTime now);
-    void keep_only_maps(const Launch& launch);
+    void keep_only_descriptions(const Launch& launch);
     void remove(GuidPrefix launch, bool ends_cover);
     void remove_unneeded();
     void prune(Launch& launch);
@@ -121,12 +132,16 @@ class LaunchTable {
 
     Context& context_;
     Parts parts_;
+    ProcessTable processes_;
     bool is_needed_{false};                  // some rule asks for cover
     bool has_losses_{false};                 // since remove_unneeded()
     LocalParticipants members_;              // and launchers
     std::map<GuidPrefix, Launch> launches_;  // by LaunchMember::launch
     // A cache for status_of(), which is asked for each source. Any change of a member empties it.
     mutable std::map<GuidPrefix, Summary> summaries_;
+    // Restored members that have not answered yet, with RemoteParticipant::heard as it was
+    // restored.
+    std::map<GuidPrefix, MonoTime> unwatched_;
     std::set<GuidPrefix> unidentified_;         // participants that may still prove to be tools
     std::map<GuidPrefix, MonoTime> newcomers_;  // members that may belong to more: until when
     std::map<GuidPrefix, MonoTime> asked_;      // launches that owe an answer: since when

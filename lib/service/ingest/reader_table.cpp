@@ -12,19 +12,6 @@
 namespace durability::service {
 namespace {
 
-// Two patterns never match in Cyclone DDS, so the reader also names a partition that each matches.
-std::vector<std::string> partitions_to_read(const GroupKey& key) {
-    std::vector<std::string> names = key.partitions;
-    for (const std::string& pattern : key.partitions) {
-        for (const bool has_sets : {false, true}) {
-            std::string example = example_of(pattern, has_sets);
-            if (std::ranges::find(names, example) == names.end())
-                names.push_back(std::move(example));
-        }
-    }
-    return names;
-}
-
 // The name of a reader begins with its topic.
 std::vector<discovery::EndpointData*> readers_of_topic(
     std::map<std::string, discovery::EndpointData>& readers, const std::string& topic) {
@@ -78,7 +65,7 @@ discovery::EndpointData ReaderTable::describe(const GroupKey& key,
     data.type = key.type;
     data.qos.reliability = reliability;
     data.qos.history = History{HistoryKind::keep_all, 1};
-    data.qos.partitions = partitions_to_read(key);
+    data.qos.partitions = discovery::partitions_to_match(key.partitions);
     data.qos.ownership = key.ownership;
     // A writer may hint at any delay: a reader that asks for none matches only those that do not.
     data.qos.latency_budget = infinite_qos_duration;

@@ -7,6 +7,7 @@
 #include "service/peers/peer_services.hpp"
 #include "service/rules/sample_limit.hpp"
 #include "service/rules/topic_kind.hpp"
+#include "wire/tf_message.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -74,6 +75,13 @@ MonoTime earliest_time(const SourceWriter& source, Timestamp written, Now now) {
     if (source.location.is_local) return now.mono - age;
     if (std::chrono::abs(age) <= clock_tolerance) return now.mono - age - clock_tolerance;
     return now.mono - std::max(age, Timing::periodic_repair);
+}
+
+// See joins_transforms(). A payload without transforms is stored as it is.
+void join_transforms(SourceWriter& writer, Payload& message) {
+    if (wire::placed_frames(message.view()).empty()) return;
+    writer.transforms = wire::with_frames_of(message.view(), writer.transforms);
+    message = Payload::owned(writer.transforms);
 }
 
 // Whether the daemon has nothing as new as the copy from its writer, which a link may have cut off.
@@ -344,6 +352,8 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
     const bool is_contested = is_news && group.is_contested(source, sample.meta.id.writer);
     if (is_news && !is_contested)
         note_live(group, sample, error != infinite_duration || !rivals.empty());
+    if (joins_transforms(group, source) && sample.meta.id.writer == source.source)
+        join_transforms(source, sample.payload);
     batch_.add(group.handle,
                source.data.guid,
                sample.number,

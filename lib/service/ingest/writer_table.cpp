@@ -251,7 +251,8 @@ void WriterTable::attach(ServedGroup& group, SourceWriter& writer, Now now) {
                             qos,
                             writer.source != guid,
                             sources_.of(writer.source).restarted_after,
-                            sources_.of(writer.source).copied_through.value > 0});
+                            sources_.of(writer.source).copied_through.value > 0,
+                            joins_transforms(group, writer) && writer.source == guid});
     // A best-effort writer repeats nothing, so it cannot wait.
     if (writer.data.qos.reliability == ReliabilityKind::best_effort) {
         match(group, writer, {}, now);
@@ -276,6 +277,7 @@ const discovery::EndpointData* WriterTable::on_resumed(const store::WriterResume
     if (std::exchange(writer.has_restarted, false))
         sources_.on_restarted(writer.source, resumed.last_arrival);
     if (writer.ingest_reader != entity::unknown) return nullptr;
+    writer.transforms = resumed.value;
     // Any backpressure before this answer concerned samples that are received again.
     parts_.gate.set_exhausted_limit(writer.data.guid, {});
     const bool is_relayed = parts_.relayed.contains(writer.source);
@@ -564,7 +566,7 @@ std::optional<EndedWriter> WriterTable::on_port_closed(const Guid& writer) {
     const auto is_of_source = [&](const auto& entry) { return entry.second.source == source; };
     if (std::ranges::count_if(group->writers, is_of_source) == 1) {
         parts_.publishers.on_end(*group, source, Publisher::End::crash, owner->heard);
-        sources_.on_port_closed(source);
+        sources_.on_port_closed(*group, source);
     }
     return describe_end(
         *group, group->writers.at(writer), participant_.writer_status(writer), owner->heard);

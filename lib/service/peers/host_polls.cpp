@@ -25,7 +25,7 @@ std::vector<GuidPrefix> HostPolls::tick(MonoTime now) {
             poll.due = after(now, poll_interval);
             if (probe(poll, now)) {
                 std::erase_if(poll.participants, [&](const GuidPrefix& participant) {
-                    if (!are_announcements_answered(participant, now)) return false;
+                    if (!are_announcements_answered(participant)) return false;
                     answered.push_back(participant);
                     return true;
                 });
@@ -48,8 +48,9 @@ bool HostPolls::probe(Poll& poll, MonoTime now) {
         return remote != nullptr && remote->heard > std::max(poll.began, now - poll_interval);
     };
     if (std::ranges::any_of(poll.participants, has_just_answered)) ++poll.answered_rounds;
-    const bool awaits_silent = poll.answered_rounds * poll_interval < 2 * Timing::unreachable;
-    bool have_all_answered = !is_early;
+    // The first round has no answers to count.
+    const bool awaits_silent = (poll.answered_rounds + 1) * poll_interval < Timing::host_answer;
+    bool have_all_answered = probe_missed(poll, awaits_silent, now) && !is_early;
     for (const auto& [prefix, remote] : spdp.participants()) {
         if (remote.user->is_on_this_host ||
             !discovery::have_same_host(spdp.location_of(prefix), poll.host))
@@ -68,19 +69,36 @@ bool HostPolls::probe(Poll& poll, MonoTime now) {
     return have_all_answered;
 }
 
-// A participant whose lease has just expired here may still know the daemon, and would not answer.
-// So the poll cannot end before that participant has returned.
-bool HostPolls::are_announcements_answered(const GuidPrefix& participant, MonoTime now) const {
+// A participant whose lease has just expired here may still know the daemon, and then ignores its
+// announcements. If it answers a probe, the poll cannot end before that participant has returned.
+bool HostPolls::probe_missed(const Poll& poll, bool awaits_silent, MonoTime now) {
+    const discovery::Spdp& spdp = ingest_.spdp();
+    // Under DDS Security such a participant cannot be probed, because its keys are gone.
+    const bool can_probe = ingest_.security() == nullptr;
+    bool are_all_gone = true;
+    for (const discovery::MissedParticipant& missed : spdp.missed(now)) {
+        const auto is_beside = [&](const GuidPrefix& prefix) {
+            const discovery::RemoteParticipant* const remote = spdp.find(prefix);
+            return remote != nullptr && !remote->metatraffic->locators.empty() &&
+                   std::ranges::count(missed.metatraffic->locators,
+                                      remote->metatraffic->locators.front().ip(),
+                                      &Locator::ip) > 0;
+        };
+        const GuidPrefix& prefix = missed.metatraffic->prefix;
+        if (spdp.find(prefix) != nullptr || std::ranges::none_of(poll.participants, is_beside))
+            continue;
+        if (can_probe && awaits_silent) ingest_.probe_missed(missed);
+        if (!can_probe || awaits_silent || spdp.expired().heard(prefix) > poll.began)
+            are_all_gone = false;
+    }
+    return are_all_gone;
+}
+
+bool HostPolls::are_announcements_answered(const GuidPrefix& participant) const {
     const discovery::Spdp& spdp = ingest_.spdp();
     const discovery::RemoteParticipant* const remote = spdp.find(participant);
-    if (remote == nullptr || remote->is_client() ||
-        !(remote->sighting.uses_multicast || spdp.location_of(participant).is_unicast_peer))
-        return false;
-    const IpAddress address = remote->metatraffic->locators.front().ip();
-    return std::ranges::none_of(spdp.missed(now), [&](const discovery::MissedParticipant& missed) {
-        return spdp.find(missed.metatraffic->prefix) == nullptr &&
-               std::ranges::count(missed.metatraffic->locators, address, &Locator::ip) > 0;
-    });
+    return remote != nullptr && !remote->is_client() &&
+           (remote->sighting.uses_multicast || spdp.location_of(participant).is_unicast_peer);
 }
 
 MonoTime HostPolls::next_deadline() const {

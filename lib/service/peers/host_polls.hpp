@@ -33,9 +33,10 @@ class HostPolls {
     };
     // Probes the host's participants. False: one of them has not answered yet.
     bool probe(Poll& poll, MonoTime now);
+    // Likewise for those whose leases have expired. False: one of them may be live.
+    bool probe_missed(const Poll& poll, bool awaits_silent, MonoTime now);
     // Whether the unknown participants beside this one would have answered an announcement.
-    [[nodiscard]] bool are_announcements_answered(const GuidPrefix& participant,
-                                                  MonoTime now) const;
+    [[nodiscard]] bool are_announcements_answered(const GuidPrefix& participant) const;
 
     participant::Participant& ingest_;
     std::map<std::string, Poll> polls_;  // by Location::host

@@ -345,7 +345,7 @@ Precedence PeerServices::judge(const ServedGroup& group,
     // No daemon on another host has these samples, or may send any to this reader.
     const discovery::Location location = replay_.spdp().location_of(reader.guid.prefix);
     const bool is_local_matter = !group.policy.is_shared_with_daemons ||
-                                 group.policy.is_for_local_readers ||
+                                 group.policy.is_for_local_readers() ||
                                  group.meta.key.stays_on_host || location.is_confined;
     PrecedenceQuestion question;
     question.own = own_rank();

@@ -11,7 +11,7 @@ namespace durability::service {
 namespace {
 
 // What the reader's own process has to do before it can take samples.
-Circumstances reader_readiness(const ReaderScope& scope) {
+Circumstances reader_readiness(const ReaderScope& scope, bool needs_writer) {
     const LateReader& reader = scope.reader;
     Circumstances result;
     // The keys of another group's samples show which of this group's they outdate.
@@ -19,8 +19,8 @@ Circumstances reader_readiness(const ReaderScope& scope) {
         std::ranges::any_of(scope.competing_groups(), [&](const ServedGroup* group) {
             return group->types.is_awaited() && (group == &scope.group || group->meta.key.keyed);
         });
-    // A hidden replay writer sends nothing, so the reader need not know it.
-    result.knows_us = scope.group.is_hidden || (reader.knows_us && !reader.types_may_differ);
+    result.needs_writer = needs_writer;
+    result.knows_us = !needs_writer || (reader.knows_us && !reader.types_may_differ);
     result.types_may_differ = reader.types_may_differ;
     // A client of a discovery server acknowledges no announcement. A reliable reader sends an
     // ACKNACK once it has matched, but not again after a restart of the daemon.
@@ -50,6 +50,16 @@ bool may_send_outdated(const ReaderScope& scope) {
         return (group == &scope.group || is_history(scope.group)) &&
                wants_newest(*group, scope.reader) && std::ranges::any_of(group->authors, is_sent);
     });
+}
+
+// Whether the reader has to know the replay writer before its round. Under crash cover a reader
+// that gets nothing does not see that writer, and a resend announces it only when there is one.
+bool needs_writer(const ReaderScope& scope, bool may_send) {
+    const LateReader& reader = scope.reader;
+    if (scope.group.is_hidden) return false;
+    if (!scope.group.policy.hides_when_idle) return true;
+    const bool is_late = !reader.has_had_round() || !reader.withheld.empty();
+    return may_send && is_late && !reader.request.is_resend_only;
 }
 
 // For a confined reader: whether a writer on another host has written, or may have.
@@ -172,7 +182,7 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
 
     // Every round waits for the reader. Another daemon orders values itself, and delays its
     // acknowledgements until it has them.
-    Circumstances result = reader_readiness(scope);
+    Circumstances result = reader_readiness(scope, needs_writer(scope, may_be_outdated));
     if (reader.only_on_request) return result;
 
     // An application's round waits for the writers that the daemon knows.
@@ -202,9 +212,9 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
 
     // The reader's first samples, and all of crash cover, also wait for the topic's rule.
     result.publisher_until = scope.facts.hold_until(group, reader);
-    // Many nodes use only the first map that they get.
+    // Many nodes use only the first map that they get. Crash cover withholds the map instead.
     if (may_be_outdated && is_map(group.meta.key) && keeps_one_value(group) &&
-        reader.settling.has_empty_writer(scope))
+        !group.policy.is_cover() && reader.settling.has_empty_writer(scope))
         result.first_map_until = after(reader.round_began, Timing::first_map);
     result.launch_until = launch_until(scope);
     result.company_until = std::max(result.company_until, reader.siblings_until);

@@ -167,7 +167,7 @@ class CoverDecider final : public Decider {
     StoreGaps gaps(const ReaderScope& scope) const override {
         const LateReader& reader = scope.reader;
         return {.missed = missed_values(scope),
-                .has_unrecorded_writer = scope.group.policy.is_for_local_readers &&
+                .has_unrecorded_writer = scope.group.policy.is_for_local_readers() &&
                                          !reader.request.is_resend_only &&
                                          scope.facts.may_have_unnamed_writer(reader)};
     }

@@ -140,6 +140,7 @@ struct AwaitAnswer {
 struct TakeParticipant {  // from the daemon that has precedence
     GuidPrefix participant;
 };
+struct ShowWriter {};  // to the delivery's process; see ServedGroup::is_shown_to()
 // The rest are calls of the rtps::ReplayWriter.
 struct Prepare {
     std::vector<rtps::ReplayShare> shares;
@@ -170,6 +171,7 @@ using DeliveryAction = std::variant<action::ProbeWriter,
                                     action::AwaitReaders,
                                     action::AwaitAnswer,
                                     action::TakeParticipant,
+                                    action::ShowWriter,
                                     action::Prepare,
                                     action::Begin,
                                     action::Resume,

@@ -300,6 +300,8 @@ MonoTime Delivery::start_ready(Now now) {
         if (known.publisher_until == MonoTime::max() && !reader->is_daemon())
             actions_.emplace_back(action::StartHold{reader->data.guid});
         if (is_left) continue;
+        if (known.needs_writer && !group_.is_shown_to(key_.process))
+            actions_.emplace_back(action::ShowWriter{});
         // Crash cover could poll for each remote reader, and so does only if it has a value to
         // send.
         const bool needs_poll =

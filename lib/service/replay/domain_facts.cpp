@@ -6,6 +6,7 @@
 #include "discovery/peer_facts.hpp"
 #include "service/replay/writer_history.hpp"
 #include "service/ros/buffer_channels.hpp"
+#include "service/ros/frame_loops.hpp"
 #include "service/ros/map_succession.hpp"
 #include "service/ros/succession.hpp"
 #include "service/rules/crash_cover.hpp"
@@ -243,7 +244,8 @@ WriterState recorded_state(const ServedGroup& group,
 // --- readers
 
 bool DomainFacts::matches(const ServedGroup& group, const discovery::EndpointData& reader) const {
-    if (group.meta.key.stays_on_host || group.policy.is_for_local_readers) {
+    if (!group.policy.has_readers()) return false;
+    if (group.meta.key.stays_on_host || group.policy.is_for_local_readers()) {
         const discovery::Location location = from_.replay.spdp().location_of(reader.guid.prefix);
         if (group.meta.key.stays_on_host ? !location.is_local : !location.is_on_this_machine())
             return false;
@@ -802,6 +804,34 @@ std::map<std::string, Guid> DomainFacts::newer_frames(const ServedGroup& group,
         }
     }
     return newer;
+}
+
+std::set<std::string> DomainFacts::looping_frames(const ServedGroup& group,
+                                                  const Guid& source,
+                                                  std::map<std::string, std::string> parents,
+                                                  const LateReader& reader) const {
+    OrderingRule rule = reader.rule;
+    rule.is_per_writer = false;
+    std::map<std::string, OrderedValue> newest;  // by child frame
+    for (const auto& [frame, parent] : parents)
+        newest.emplace(frame, frame_of(source, frame));
+    for (const Guid& rival : rivals_of(group, source, reader)) {
+        for (const auto& [frame, parent] : from_.publishers.of(rival).parents) {
+            const OrderedValue value = frame_of(rival, frame);
+            if (newest.contains(frame) && !is_newer_frame(rule, value, newest.at(frame))) continue;
+            newest.insert_or_assign(frame, value);
+            parents[frame] = parent;
+        }
+    }
+    std::set<std::string> looping =
+        frames_that_close_loops(parents, [&](const std::string& frame, const std::string& other) {
+            const OrderedValue& one = newest.at(frame);
+            const OrderedValue& rival = newest.at(other);
+            return one.is_live != rival.is_live ? rival.is_live
+                                                : rival.order.is_newer_than(one.order);
+        });
+    std::erase_if(looping, [&](const auto& frame) { return newest.at(frame).id.writer != source; });
+    return looping;
 }
 
 bool DomainFacts::is_disputed(const ServedGroup& group,

@@ -104,6 +104,12 @@ class DomainFacts final : public DeliveryFacts {
                                    const Guid& source,
                                    const std::string& frame,
                                    const LateReader& reader) const;
+    // Those of the source's transforms, given by child frame with their parents, that would close
+    // a loop with live or newer ones of other publishers.
+    [[nodiscard]] std::set<std::string> looping_frames(const ServedGroup& group,
+                                                       const Guid& source,
+                                                       std::map<std::string, std::string> parents,
+                                                       const LateReader& reader) const;
     // Whether the writer sends a key hash with every sample, as Fast DDS does.
     [[nodiscard]] bool sends_key_hashes(const Guid& source) const;
 

@@ -383,7 +383,8 @@ bool PayloadFetcher::screen_frames(const Target& to, const Stored& sample, Outgo
     const ByteView message = crossed.empty() ? ByteView(sample.payload) : ByteView(joined);
     const std::set<std::string> frames = placed_frames(message);
     const std::map<std::string, Guid> newer = facts_.newer_frames(group, source, frames, reader);
-    std::set<std::string> outdated;
+    std::set<std::string> outdated =
+        facts_.looping_frames(group, source, wire::parent_frames(message), reader);
     const SentFrames& sent = reader.settling.frames();
     // A repeat repairs what the daemon itself may have overwritten. It also corrects the order
     // among live publishers, except under crash cover or where timestamps and arrivals disagree.
@@ -393,7 +394,7 @@ bool PayloadFetcher::screen_frames(const Target& to, const Stored& sample, Outgo
         return only_repairs || facts_.is_disputed(group, source, frame, reader);
     };
     for (const std::string& frame : frames) {
-        if (newer.contains(frame) || is_left_alone(frame)) {
+        if (outdated.contains(frame) || newer.contains(frame) || is_left_alone(frame)) {
             outdated.insert(frame);
             continue;
         }

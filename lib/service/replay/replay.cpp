@@ -35,6 +35,7 @@ void probe(participant::Participant& own, const GuidPrefix& prefix, MonoTime now
 Replay::Replay(Context& context,
                participant::Participant& participant,
                participant::Participant& ingest,
+               const RosGraph& graph,
                Publishers& publishers,
                LaunchTable& launches,
                const CoverJudge& cover,
@@ -60,7 +61,7 @@ Replay::Replay(Context& context,
               reachability_,
               lost_writers_,
               progress_}),
-      writers_(context, participant, progress_),
+      writers_(context, participant, graph, progress_),
       deliveries_(context, progress_, facts_),
       fetcher_(context, participant, deliveries_, facts_, rate) {}
 
@@ -100,6 +101,8 @@ void Replay::carry_out(Delivery& delivery, DeliveryAction& action, Now now) {
         awaited_.await_answer(answer->participant, answer->since);
     } else if (const auto* take = std::get_if<action::TakeParticipant>(&action)) {
         peers_.take(take->participant);
+    } else if (std::holds_alternative<action::ShowWriter>(action)) {
+        show(delivery, now);
     } else if (auto* prepare = std::get_if<action::Prepare>(&action)) {
         const bool is_any_owed = std::ranges::any_of(
             prepare->shares, [](const auto& share) { return !share.owed.empty(); });
@@ -108,12 +111,12 @@ void Replay::carry_out(Delivery& delivery, DeliveryAction& action, Now now) {
                       context_.history_order.with_last(prepare->last.ranges()));
         if (is_any_owed) {
             save_numbers();
-            show(delivery.group(), now);  // a repeat may be owed although nothing is covered
+            show(delivery, now);  // a repeat may be owed although nothing is covered
         }
         tickets_[prepare->ticket] = key;
         progress_.save(key, prepare->ticket);
     } else if (const auto* begin = std::get_if<action::Begin>(&action)) {
-        if (!delivery.group().is_hidden)
+        if (delivery.group().is_shown_to(key.process))
             participant_.replay(key.writer)->begin(begin->reader, now.mono, begin->singly);
     } else if (const auto* resume = std::get_if<action::Resume>(&action)) {
         participant_.replay(key.writer)->go_on(resume->reader);

@@ -22,6 +22,7 @@ class Replay {
     Replay(Context& context,
            participant::Participant& participant,
            participant::Participant& ingest,
+           const RosGraph& graph,
            Publishers& publishers,
            LaunchTable& launches,
            const CoverJudge& cover,
@@ -109,14 +110,15 @@ class Replay {
     // replay_visibility.cpp
     [[nodiscard]] bool should_hide(const ServedGroup& group) const;
     void review_visibility(ServedGroup& group, Now now);
-    void show(ServedGroup& group, Now now);
+    void show(Delivery& delivery, Now now);
+    // The delivery's process has just been told of the replay writer.
+    void begin_with_done_readers(const Delivery& delivery, MonoTime now);
     void hide_idle(Now now);
     // Disposes the group's replay writer, and goes on with one that nobody knows.
     void replace_writer(ServedGroup& group, Now now);
     [[nodiscard]] MonoTime unheard_since(const SourceWriter& writer, Now now) const;
 
     // replay_readers.cpp
-    [[nodiscard]] GuidPrefix process_of(const GuidPrefix& participant) const;
     // Store format 1 keeps progress and sequence numbers by participant. They move to the
     // participant's process once discovery has named it.
     void move_to_process(const GuidPrefix& participant, const GuidPrefix& process);

@@ -57,11 +57,6 @@ bool Replay::guards_readers(const ServedGroup& group, MonoTime now) const {
            context_.groups.of_topic(group.meta.key.topic).size() > 1;
 }
 
-GuidPrefix Replay::process_of(const GuidPrefix& participant) const {
-    const discovery::RemoteParticipant* known = participant_.spdp().find(participant);
-    return known == nullptr ? participant : discovery::process_of(known->data);
-}
-
 void Replay::move_to_process(const GuidPrefix& participant, const GuidPrefix& process) {
     if (participant == process) return;
     const std::vector<EntityId> ids = progress_.writers_of(participant);
@@ -139,7 +134,7 @@ void Replay::match(const discovery::EndpointData& reader, const ServedGroup* ope
     const bool is_just_found = deliveries_.of_reader(reader.guid).empty();
     bool has_overheard = false;
     for (ServedGroup* group : added) {
-        const DeliveryKey key{group->replay.guid.entity, process_of(reader.guid.prefix)};
+        const DeliveryKey key{group->replay.guid.entity, writers_.process_of(reader.guid.prefix)};
         LateReader late = facts_.describe(*group, reader, now);
         late.is_just_found = is_just_found;
         if (group == opened && group->origin == ServedGroup::Origin::writer)
@@ -168,7 +163,7 @@ void Replay::on_reader_lost(const discovery::ReaderLost& lost) {
     using discovery::LossReason;
     // A process that restarts under its old identity knows nothing of our numbers.
     if (lost.reason == LossReason::participant_restarted)
-        writers_.forget_process(process_of(lost.guid.prefix), false);
+        writers_.forget_process(writers_.process_of(lost.guid.prefix), false);
     deliveries_.forget_refused(lost.guid);
     for (const DeliveryTable::Match& one : deliveries_.of_reader(lost.guid)) {
         const bool is_daemon = deliveries_.find(one.key)->readers().at(lost.guid).is_daemon();
@@ -277,7 +272,8 @@ void Replay::note_late_acknowledgement(const participant::HistoryDelivered& deli
 
 void Replay::on_acknowledgement(const participant::ParticipantEvent& event, Now now) {
     if (const auto* known = std::get_if<discovery::LocalAcknowledged>(&event)) {
-        Delivery* const delivery = deliveries_.find({known->local, process_of(known->peer)});
+        Delivery* const delivery =
+            deliveries_.find({known->local, writers_.process_of(known->peer)});
         if (delivery == nullptr) return;
         for (const auto& [guid, reader] : delivery->readers()) {
             if (guid.prefix == known->peer && delivery->on_known_by(guid, false))

@@ -1,5 +1,6 @@
-// Under crash cover a replay writer is announced only while it has something to serve. Tools copy
-// the QoS of the publishers that they see, and would then not match a volatile one.
+// Under crash cover a replay writer is announced only while it has something to serve, and only to
+// tools and to the processes that are to get it. A subscriber that counts its publishers must see
+// the crash. And tools copy the QoS of the publishers, and would then not match a volatile one.
 #include "service/replay/replay.hpp"
 
 #include <algorithm>
@@ -18,14 +19,16 @@ bool any_reader(const std::vector<Delivery*>& deliveries, const Test& test) {
 }  // namespace
 
 bool Replay::should_hide(const ServedGroup& group) const {
-    return group.policy.hides_when_idle && !cover_.has_something_to_serve(group);
+    return !group.policy.has_readers() ||
+           (group.policy.hides_when_idle && !cover_.has_something_to_serve(group));
 }
 
 void Replay::review_visibility(ServedGroup& group, Now now) {
     if (group.state != ServedGroup::State::open) return;
     if (!should_hide(group)) {
         hide_due_.set(group.handle, MonoTime::max());
-        return show(group, now);
+        if (group.is_hidden) writers_.show(group);
+        return;
     }
     if (group.is_hidden) return;
     // A reader that was served may still need a repeat. A launch that was probed may answer.
@@ -35,27 +38,36 @@ void Replay::review_visibility(ServedGroup& group, Now now) {
         group.handle, after(now.mono, has_served ? Timing::periodic_repair : Timing::probe_answer));
 }
 
-// The readers that were done with a hidden writer have been sent nothing, not even a HEARTBEAT.
-void Replay::show(ServedGroup& group, Now now) {
-    if (!group.is_hidden) return;
-    writers_.show(group);
-    for (const Delivery* delivery : deliveries_.of_group(group)) {
-        for (const auto& [guid, reader] : delivery->readers()) {
-            if (reader.state == LateReader::State::done)
-                participant_.replay(delivery->key().writer)->begin(guid, now.mono);
-        }
-        deliveries_.wake(*delivery);
-    }
+void Replay::show(Delivery& delivery, Now now) {
+    ServedGroup& group = delivery.group();
+    if (group.is_shown_to(delivery.key().process)) return;
+    writers_.show_to(group, delivery.key().process);
+    begin_with_done_readers(delivery, now.mono);
     if (should_hide(group)) hide_due_.set(group.handle, after(now.mono, Timing::periodic_repair));
 }
 
+// The readers that were done with a hidden writer have been sent nothing, not even a HEARTBEAT.
+void Replay::begin_with_done_readers(const Delivery& delivery, MonoTime now) {
+    for (const auto& [guid, reader] : delivery.readers()) {
+        if (reader.state == LateReader::State::done)
+            participant_.replay(delivery.key().writer)->begin(guid, now);
+    }
+    deliveries_.wake(delivery);
+}
+
 void Replay::hide_idle(Now now) {
-    const auto is_busy = [](const LateReader& reader) {
-        return reader.state != LateReader::State::done || !reader.settling.doubts().empty();
-    };
     for (const GroupHandle handle : hide_due_.take(now.mono)) {
         ServedGroup& group = *context_.groups.find(handle);
         if (!should_hide(group)) continue;
+        // The next writer would not know what this one has withheld from a reader.
+        const auto may_follow = [&](const auto& withheld) {
+            return group.authors.contains(withheld.first) &&
+                   cover_.may_be_served(group, withheld.first);
+        };
+        const auto is_busy = [&](const LateReader& reader) {
+            return reader.state != LateReader::State::done || !reader.settling.doubts().empty() ||
+                   std::ranges::any_of(reader.withheld, may_follow);
+        };
         if (any_reader(deliveries_.of_group(group), is_busy)) {
             hide_due_.set(handle, after(now.mono, Timing::progress));
         } else {
@@ -75,9 +87,18 @@ void Replay::replace_writer(ServedGroup& group, Now now) {
 // A participant that has been told of a writer can be made to forget it only by its disposal.
 void Replay::on_policy_changed(ServedGroup& group, const ServePolicy& before, Now now) {
     if (group.state != ServedGroup::State::open) return;
-    if (group.policy.is_for_local_readers && !before.is_for_local_readers && !group.is_hidden)
+    if (group.policy.readers > before.readers && !group.is_hidden)
         return replace_writer(group, now);
     review_visibility(group, now);
+    for (const Delivery* delivery : deliveries_.of_group(group)) {
+        const GuidPrefix& process = delivery->key().process;
+        if (before.hides_when_idle && !group.policy.hides_when_idle &&
+            !group.shown_to.contains(process))
+            begin_with_done_readers(*delivery, now.mono);
+        // The process has known the writer all along.
+        if (!before.hides_when_idle && group.policy.hides_when_idle && !group.is_hidden)
+            writers_.show_to(group, process);
+    }
     if (group.types.settled) announce(group, now);
 }
 

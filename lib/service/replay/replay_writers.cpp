@@ -1,5 +1,6 @@
 #include "service/replay/replay_writers.hpp"
 
+#include "discovery/peer_facts.hpp"
 #include "service/core/endpoint_names.hpp"
 #include "service/peers/peer_services.hpp"
 
@@ -32,6 +33,7 @@ void ReplayWriters::describe(ServedGroup& group, EntityId id) const {
 
 void ReplayWriters::open(ServedGroup& group, bool is_hidden) {
     group.is_hidden = is_hidden;
+    group.shown_to.clear();
     const EntityId id = identify(group.meta.key);
     describe(group, id);
     const rtps::ReplayWriter* known = participant_.replay_writer(id);
@@ -54,8 +56,16 @@ bool ReplayWriters::is_announced_to(const ServedGroup& group, const GuidPrefix& 
     // another host must not leave its readers to a writer that serves only after a crash.
     if (!policy.is_shared_with_daemons && service_of(participant_, peer))
         return participant_.spdp().location_of(peer).is_local;
-    return !group.is_hidden && (!policy.is_for_local_readers ||
-                                participant_.spdp().location_of(peer).is_on_this_machine());
+    // `ros2 topic echo` and its like subscribe only to a topic whose publisher they see.
+    const bool is_shown = group.is_shown_to(process_of(peer)) ||
+                          (!group.is_hidden && graph_.kind_of(peer) == RosGraph::Kind::tool);
+    return is_shown && (!policy.is_for_local_readers() ||
+                        participant_.spdp().location_of(peer).is_on_this_machine());
+}
+
+GuidPrefix ReplayWriters::process_of(const GuidPrefix& participant) const {
+    const discovery::RemoteParticipant* known = participant_.spdp().find(participant);
+    return known == nullptr ? participant : discovery::process_of(known->data);
 }
 
 void ReplayWriters::announce(ServedGroup& group) {
@@ -70,6 +80,19 @@ void ReplayWriters::announce(ServedGroup& group) {
 void ReplayWriters::show(ServedGroup& group) {
     group.is_hidden = false;
     participant_.refresh_audience(group.replay.guid.entity);
+}
+
+void ReplayWriters::show_to(ServedGroup& group, const GuidPrefix& process) {
+    group.shown_to.insert(process);
+    show(group);
+}
+
+void ReplayWriters::on_tool_found() {
+    for (const auto& [key, group] : context_.groups.all()) {
+        if (group->policy.hides_when_idle && group->state == ServedGroup::State::open &&
+            !group->is_hidden)
+            show(*group);
+    }
 }
 
 void ReplayWriters::retract(const GroupKey& key) {
@@ -127,6 +150,8 @@ void ReplayWriters::forget_process(const GuidPrefix& process, bool may_return) {
                                    writer->numbers(rtps::forgotten_processes));
     }
     progress_.forget_process(process);
+    for (const auto& [key, group] : context_.groups.all())
+        group->shown_to.erase(process);
 }
 
 void ReplayWriters::tick(MonoTime now) {

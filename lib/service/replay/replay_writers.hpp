@@ -4,6 +4,7 @@
 
 #include "participant/participant.hpp"
 #include "service/replay/reader_progress.hpp"
+#include "service/ros/ros_graph.hpp"
 
 #include <map>
 #include <string>
@@ -13,14 +14,23 @@ namespace durability::service {
 
 class ReplayWriters {
   public:
-    ReplayWriters(Context& context, participant::Participant& participant, ReaderProgress& progress)
-        : context_(context), participant_(participant), progress_(progress) {}
+    ReplayWriters(Context& context,
+                  participant::Participant& participant,
+                  const RosGraph& graph,
+                  ReaderProgress& progress)
+        : context_(context), participant_(participant), graph_(graph), progress_(progress) {}
 
     // Creates the group's writer, without announcing it.
     void open(ServedGroup& group, bool is_hidden);
     void announce(ServedGroup& group);
-    // Tells applications of a hidden writer. Hiding it again takes retract() and open().
+    // Tells applications of a hidden writer; under crash cover only tools. Hiding it again takes
+    // retract() and open().
     void show(ServedGroup& group);
+    // The same, and tells that process too.
+    void show_to(ServedGroup& group, const GuidPrefix& process);
+    void on_tool_found();
+    // The process of a participant, or the participant itself if discovery does not know it.
+    [[nodiscard]] GuidPrefix process_of(const GuidPrefix& participant) const;
 
     // A reader whose history is on its way. `open`: see LateReader::unsent().
     struct Unfinished {
@@ -54,6 +64,7 @@ class ReplayWriters {
 
     Context& context_;
     participant::Participant& participant_;
+    const RosGraph& graph_;
     ReaderProgress& progress_;
     std::map<EntityId, Leaving> leaving_;
 };

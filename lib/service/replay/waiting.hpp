@@ -49,6 +49,7 @@ struct Circumstances {
     MonoTime catch_up_until{MonoTime::min()};
     MonoTime probe_until{MonoTime::min()};
     MonoTime new_writers_until{MonoTime::min()};
+    bool needs_writer{false};  // the reader's process is to be told of the replay writer
 };
 struct Waiting {
     Wait reason{Wait::nothing};

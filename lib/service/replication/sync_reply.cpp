@@ -16,7 +16,7 @@ bool is_offered(const DomainParts& parts, const ServedGroup& group, const Locati
     };
     return group.policy.is_shared_with_daemons &&
            (!group.meta.key.stays_on_host || peer.is_local) &&
-           (!group.policy.is_for_local_readers || peer.is_on_this_machine()) &&
+           (!group.policy.is_for_local_readers() || peer.is_on_this_machine()) &&
            std::ranges::any_of(group.authors, is_passed);
 }
 

@@ -48,12 +48,12 @@ Diagnostic crashed_nodes(const DomainStatus& domain) {
     std::vector<std::pair<std::string, std::string>> findings;
     for (const WriterStatus& writer : domain.writers) {
         const EndpointOwner& owner = writer.owner;
-        // Outside its launch, a topic that outlives a clean exit does so on purpose.
-        const auto is_within_launch = [&](const TopicStatus& topic) {
-            return topic.until_launch_ends && topic.topic == writer.topic;
+        // A kept topic outlives a clean exit on purpose.
+        const auto is_covered = [&](const TopicStatus& topic) {
+            return topic.crash_cover && topic.topic == writer.topic;
         };
         if (!writer.is_served || (owner.end != "crash" && owner.end != "lost" &&
-                                  std::ranges::none_of(domain.topics, is_within_launch)))
+                                  std::ranges::none_of(domain.topics, is_covered)))
             continue;
         std::string source = owner.node.empty() ? owner.program : owner.node;
         if (source.empty()) source = to_string(writer.guid);

@@ -177,13 +177,19 @@ void explain_unmatched(const DomainView& domain,
         reader.reason = "limits.matches is reached";
         reader.cure = "raise the limit, or serve fewer topics";
     }
-    if (fits && group.policy.is_for_local_readers &&
+    if (fits && group.policy.is_for_local_readers() &&
         !domain.replay_side.spdp().location_of(data.guid.prefix).is_on_this_machine()) {
         match.policy = "the rule's readers";
         match.offered = "local";
         match.requested = "another host";
         match.cure = format_advice(
             "give the topic a rule with readers: all, or use 'sudo durabilityctl keep TOPIC'");
+    }
+    if (fits && !group.policy.has_readers()) {
+        match.policy = "the rule's readers";
+        match.offered = "none";
+        match.requested = "this reader";
+        match.cure = format_advice("if an old value is safe, use 'sudo durabilityctl keep TOPIC'");
     }
     if (fits && group.meta.key.stays_on_host &&
         !domain.replay_side.spdp().location_of(data.guid.prefix).is_local) {

@@ -160,8 +160,12 @@ class ImaginaryReader {
     [[nodiscard]] bool has_only_outdated_frames(const Guid& source) const {
         if (!goes_by_frames(group_)) return false;
         const auto frames = domain_.facts.frames_of(source);
-        return !frames.empty() &&
-               domain_.facts.newer_frames(group_, source, frames, reader_).size() == frames.size();
+        const std::size_t left_out =
+            domain_.facts.newer_frames(group_, source, frames, reader_).size() +
+            domain_.facts
+                .looping_frames(group_, source, domain_.sources.of(source).parents, reader_)
+                .size();
+        return !frames.empty() && left_out == frames.size();
     }
 
     [[nodiscard]] Forecast::Outcome outcome_of(Verdict verdict, const Guid& source) const {
@@ -214,6 +218,7 @@ Forecast forecast_for(const DomainSnapshot& domain,
     };
     if (group.state != ServedGroup::State::open) return for_all(Availability::inactive);
     if (stored.retained == 0) return for_all(Availability::empty);
+    if (!group.policy.has_readers()) return for_all(Availability::no_readers);
     if (domain.options.credentials && domain.options.credentials->invalid_at(domain.now.wall))
         return for_all(Availability::invalid_credentials);
     Forecast result = ImaginaryReader(domain, group, false).read(stored);

@@ -30,7 +30,7 @@ std::vector<std::string> rule_remarks(const DomainView& domain, const TopicExpla
     const ReaderExplanation& reader = topic.readers.front();
     const TopicRule* const rule =
         find_rule(domain.options.config.topics, topic.topic, reader.type, reader.partitions);
-    if (rule != nullptr && rule->kind == TopicKind::command &&
+    if (ros_topic_of_dds(topic.topic) && reader.durability == latched &&
         judge(rule, topic.topic, latched) == ServeVerdict::too_weak) {
         const ServeReason reason = explain(ServeVerdict::too_weak, rule, topic.topic, latched);
         remarks.push_back(fmt::format("{}; {}", reason.text, reason.cure));

@@ -211,7 +211,7 @@ TopicStatus status_of(const DomainSnapshot& domain,
     if (topic.restart_period > Duration{}) topic.restarting = group.restarts.name();
     topic.crash_cover = group.policy.is_cover();
     topic.until_launch_ends = group.policy.outlives == ServePolicy::Outlives::any_end_in_launch;
-    topic.local_readers = group.policy.is_for_local_readers;
+    topic.local_readers = group.policy.is_for_local_readers();
     topic.is_sent_to_fleet = topic.storage == StorageKind::disk &&
                              domain.ingest.recorder().copies().is_sent_to_fleet(topic.topic);
     for (const auto& [guid, writer] : group.writers)
@@ -251,8 +251,15 @@ TopicStatus status_of(const DomainSnapshot& domain, const store::GroupStatus& st
 
 void note_end(const DomainSnapshot& domain, const Publisher& publisher, EndpointOwner& owner) {
     owner.end = name_of_end(publisher);
-    if (!owner.end.empty() && publisher.ended_at != MonoTime::min())
+    if (owner.end.empty()) return;
+    if (publisher.ended_at != MonoTime::min()) {
         owner.ended = domain.now.mono - publisher.ended_at;
+        owner.end_time = (domain.now.wall - owner.ended).time_since_epoch();
+    }
+    const ProcessEnd& process = publisher.process_end;
+    if (process.kind == ProcessEnd::Kind::exited) owner.exit_status = process.number;
+    if (process.kind == ProcessEnd::Kind::signaled) owner.signal = process.number;
+    owner.is_status_unknown = process.kind == ProcessEnd::Kind::unknown;
 }
 
 // Whether late readers get the samples of a writer that has ended.

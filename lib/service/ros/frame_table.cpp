@@ -60,7 +60,7 @@ void FrameTable::on_sample(const ServedGroup& group,
                            const WriteOrder& order,
                            ByteView payload) {
     sources_.amend(source, [&](Publisher& publisher) {
-        for (const std::string& frame : placed_frames(payload)) {
+        for (const auto& [frame, parent] : wire::parent_frames(payload)) {
             publisher.inherited_frames.erase(frame);
             if (publisher.frames.contains(frame)) {
                 unrecorded_[source][frame] = publisher.with_clock(order);
@@ -68,6 +68,7 @@ void FrameTable::on_sample(const ServedGroup& group,
                 publisher.frames[frame] = order;
                 unrecorded_[source].erase(frame);
             }
+            if (publisher.frames.contains(frame)) publisher.parents[frame] = parent;
         }
     });
     record(group);

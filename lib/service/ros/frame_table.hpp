@@ -1,5 +1,6 @@
 // Owns which source has published which child frame on a tf_static topic, and when: the recorded
-// ones in Publisher::frames, those still to be recorded, and ServedGroup::lacks_frames. No I/O.
+// ones in Publisher::frames, those still to be recorded, Publisher::parents, and
+// ServedGroup::lacks_frames. No I/O.
 #pragma once
 
 #include "service/core/source_table.hpp"

@@ -1,5 +1,6 @@
 #include "service/ros/publishers.hpp"
 
+#include "model/map_topics.hpp"
 #include "service/rules/static_transforms.hpp"
 #include "service/rules/topic_kind.hpp"
 
@@ -85,8 +86,12 @@ SourceTable::Changes Publishers::settle() {
             succession_.settle(*group);
         }
     }
-    // Settling a topic changes no other topic.
-    sources_.changes().topics = std::move(topics);
+    // Settling a topic changes no other topic, but a map's metadata is served only with the map.
+    sources_.changes().topics = topics;
+    for (const std::string& topic : topics) {
+        if (topic.ends_with("map"))
+            sources_.changes().topics.insert(topic + std::string(metadata_suffix));
+    }
     return std::exchange(sources_.changes(), {});
 }
 

@@ -2,10 +2,14 @@
 
 #include "base/byte_reader.hpp"
 #include "base/byte_writer.hpp"
+#include "discovery/matching.hpp"
 #include "discovery/peer_facts.hpp"
 #include "model/ros_names.hpp"
 #include "model/rtps_time.hpp"
 #include "wire/cdr.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -14,6 +18,11 @@ namespace {
 
 constexpr std::string_view graph_topic = "ros_discovery_info";
 constexpr std::string_view graph_type = "rmw_dds_common::msg::dds_::ParticipantEntitiesInfo_";
+// The names under which the entity ids are stored. A reader's partitions follow its name.
+constexpr std::string_view graph_reader_name = "ros_discovery_info";
+constexpr std::string_view graph_writer_name = "ros_discovery_info writer";
+constexpr std::string_view partitions_mark = "ros_discovery_info in ";
+constexpr std::size_t most_graph_readers = 64;
 constexpr std::size_t guid_size = 16;
 constexpr std::size_t guid_size_of_humble = 24;
 
@@ -113,22 +122,56 @@ bool may_speak_for(const GuidPrefix& speaker, const GuidPrefix& participant) {
                                                          participant.octets.begin()));
 }
 
-void RosGraph::on_writer_found(const discovery::EndpointData& writer, Now now) {
-    if (writer.topic != graph_topic || writer.type != graph_type) return;
-    if (reader_ == entity::unknown) {
-        reader_ = context_.claim(Side::ingest, std::string(reader_name), EntityKind::reader_no_key);
-        type_hash_ = type_hash_in(writer.qos.user_data);
-        participant_.add_reader(endpoint(reader_));
-    } else if (type_hash_.empty() && !type_hash_in(writer.qos.user_data).empty()) {
-        // Humble ignores the hash; later releases warn about endpoints without one.
-        type_hash_ = type_hash_in(writer.qos.user_data);
-        participant_.announce_change(endpoint(reader_));
-        if (writer_ != entity::unknown) participant_.announce_change(endpoint(writer_));
-    }
-    participant_.match_writer(reader_, writer, {}, now.mono);
+bool RosGraph::owns(std::string_view name) {
+    return name == graph_reader_name || name == graph_writer_name ||
+           name.starts_with(partitions_mark);
 }
 
-discovery::EndpointData RosGraph::endpoint(EntityId id) const {
+void RosGraph::on_writer_found(const discovery::EndpointData& writer, Now now) {
+    if (writer.topic != graph_topic || writer.type != graph_type) return;
+    if (type_hash_.empty() && !type_hash_in(writer.qos.user_data).empty()) {
+        // Humble ignores the hash; later releases warn about endpoints without one.
+        type_hash_ = type_hash_in(writer.qos.user_data);
+        for (const auto& [partitions, id] : readers_)
+            participant_.announce_change(endpoint(id, partitions));
+        if (writer_ != entity::unknown) participant_.announce_change(endpoint(writer_));
+    }
+    read_partitions_of(writer);
+    bool is_matched = false;
+    for (const auto& [partitions, id] : readers_) {
+        if (!discovery::partitions_match(writer.qos.partitions, partitions)) continue;
+        if (std::exchange(is_matched, true)) {
+            participant_.match_echo(id, writer);
+        } else {
+            participant_.match_writer(id, writer, {}, now.mono);
+        }
+    }
+}
+
+void RosGraph::read_partitions_of(const discovery::EndpointData& writer) {
+    const std::vector<std::string>& partitions = writer.qos.partitions;
+    const auto matches = [&](const auto& reader) {
+        return discovery::partitions_match(partitions, reader.first);
+    };
+    if (std::ranges::any_of(readers_, matches) || readers_.size() == most_graph_readers) return;
+    std::vector<std::string> read = discovery::partitions_to_match(partitions);
+    const std::string name = read.empty()
+                                 ? std::string(graph_reader_name)
+                                 : fmt::format("{}{}", partitions_mark, fmt::join(read, "\x1e"));
+    if (readers_.contains(read)) return;
+    const EntityId id = context_.claim(Side::ingest, name, EntityKind::reader_no_key);
+    participant_.add_reader(endpoint(id, read));
+    // The writers that another reader records would wait for this one's acknowledgements.
+    for (const Guid& guid : participant_.sedp().of_topic(writer.topic)) {
+        const discovery::EndpointData* other = participant_.sedp().find_writer(guid);
+        if (other != nullptr && participant_.writer_status(guid) &&
+            discovery::partitions_match(other->qos.partitions, read))
+            participant_.match_echo(id, *other);
+    }
+    readers_.emplace(std::move(read), id);
+}
+
+discovery::EndpointData RosGraph::endpoint(EntityId id, std::vector<std::string> partitions) const {
     discovery::EndpointData data;
     data.guid = {participant_.spdp().own().guid.prefix, id};
     data.participant = participant_.spdp().own().guid;
@@ -140,6 +183,7 @@ discovery::EndpointData RosGraph::endpoint(EntityId id) const {
     data.qos.history = {HistoryKind::keep_last, 1};
     data.qos.representations = {representation_xcdr1};
     data.qos.user_data = type_hash_;
+    data.qos.partitions = std::move(partitions);
     return data;
 }
 
@@ -147,7 +191,8 @@ void RosGraph::begin_to_speak(const GuidPrefix& listener, std::size_t size, Now 
     if (!context_.config.compatibility.ros_node) return;
     if (!guid_sizes_.try_emplace(listener, size).second) return;
     if (writer_ == entity::unknown) {
-        writer_ = context_.claim(Side::ingest, std::string(writer_name), EntityKind::writer_no_key);
+        writer_ =
+            context_.claim(Side::ingest, std::string(graph_writer_name), EntityKind::writer_no_key);
         participant_.add_writer(endpoint(writer_));
     }
     for (const Guid& guid : participant_.sedp().of_topic(std::string(graph_topic))) {
@@ -161,7 +206,8 @@ void RosGraph::begin_to_speak(const GuidPrefix& listener, std::size_t size, Now 
 // one position, can be matched at different times.
 void RosGraph::on_reader_found(const discovery::EndpointData& reader, Now now) {
     const auto size = guid_sizes_.find(reader.guid.prefix);
-    if (size != guid_sizes_.end() && reader.topic == graph_topic && reader.type == graph_type)
+    if (size != guid_sizes_.end() && reader.topic == graph_topic && reader.type == graph_type &&
+        discovery::partitions_match({}, reader.qos.partitions))
         participant_.match_own_writer(reader, now.mono, size->second == guid_size_of_humble);
 }
 
@@ -224,7 +270,7 @@ void RosGraph::say(const OwnNode& node, Now now) {
 
 void RosGraph::take(const rtps::ReceivedSample& sample, Now now) {
     const auto status = participant_.writer_status(sample.writer);
-    if (!status || reader_ == entity::unknown) return;
+    if (!status || readers_.empty()) return;
     participant_.committed(sample.writer, sample.number, now.mono);
     if (sample.irrelevant) return;
     auto told = decode_participant_nodes(sample.payload.view());
@@ -239,7 +285,8 @@ void RosGraph::take(const rtps::ReceivedSample& sample, Now now) {
     Nodes& nodes = nodes_[told->participant];
     // A process that shuts down removes its nodes first, and keeps its kind.
     if (!told->names.empty()) {
-        nodes.kind = are_tool_nodes(told->names) ? Kind::tool : Kind::node;
+        const Kind kind = are_tool_nodes(told->names) ? Kind::tool : Kind::node;
+        if (std::exchange(nodes.kind, kind) != kind && kind == Kind::tool) has_new_tool_ = true;
         nodes.first = told->first_node;
     }
     auto& known = nodes.of_endpoint;

@@ -47,9 +47,8 @@ struct OwnNode {
 
 class RosGraph {
   public:
-    // The names under which the entity ids of its reader and its writer are kept.
-    static constexpr std::string_view reader_name = "ros_discovery_info";
-    static constexpr std::string_view writer_name = "ros_discovery_info writer";
+    // Whether the entity id under that name is of one of the graph's endpoints.
+    [[nodiscard]] static bool owns(std::string_view name);
 
     enum class Kind : std::uint8_t {
         not_ros,  // no writer of the topic is known, so far
@@ -83,6 +82,8 @@ class RosGraph {
     [[nodiscard]] std::string first_node_of(const GuidPrefix& participant) const;
     // Endpoints whose node became known since the last call.
     [[nodiscard]] std::vector<Guid> take_news() { return std::exchange(news_, {}); }
+    // Whether a participant has turned out to be a tool since the last call.
+    [[nodiscard]] bool take_has_new_tool() { return std::exchange(has_new_tool_, false); }
 
   private:
     struct Nodes {
@@ -94,13 +95,18 @@ class RosGraph {
     // A node can read only Gids of the size that it writes, so it is sent nothing before it writes.
     void begin_to_speak(const GuidPrefix& listener, std::size_t guid_size, Now now);
     void say(const OwnNode& node, Now now);
-    [[nodiscard]] discovery::EndpointData endpoint(EntityId id) const;
+    [[nodiscard]] discovery::EndpointData endpoint(EntityId id,
+                                                   std::vector<std::string> partitions = {}) const;
+    // Adds a reader for the writer's partitions, unless one matches it or there are too many.
+    void read_partitions_of(const discovery::EndpointData& writer);
 
     Context& context_;
     participant::Participant& participant_;
     const participant::Participant& replay_;
     std::string hidden_name_;
-    EntityId reader_{entity::unknown};  // until ROS 2 is there
+    // By partitions: an XML profile puts a node's graph writer into those of its other writers. A
+    // reader with the pattern "*" would need a wider grant under DDS Security.
+    std::map<std::vector<std::string>, EntityId> readers_;
     Buffer type_hash_;
     EntityId writer_{entity::unknown};  // until a node has written
     std::unordered_map<GuidPrefix, std::size_t> guid_sizes_;
@@ -110,6 +116,7 @@ class RosGraph {
     MonoTime due_{MonoTime::max()};
     std::unordered_map<GuidPrefix, Nodes> nodes_;
     std::vector<Guid> news_;
+    bool has_new_tool_{false};
 };
 
 }  // namespace durability::service

@@ -79,11 +79,20 @@ ServeReason explain_internal(std::string_view topic, const TopicRule* rule) {
     return reason;
 }
 
-ServeReason explain_command(const TopicRule& rule) {
-    return {fmt::format("the topic is a command or a flag, which the rule at {} leaves out: an "
-                        "ended node's last value could move the robot",
-                        rule.origin),
-            "if an old value is safe, give the topic a rule with storage: memory and after: crash"};
+// For a latched ROS 2 topic, whose publishers cannot offer more. `rule` may be null.
+ServeReason explain_uncovered(const TopicRule* rule, const std::string& topic) {
+    std::string text = "no rule covers or keeps the topic";
+    if (rule != nullptr && rule->kind == TopicKind::command) {
+        text = fmt::format(
+            "the topic is a command or a flag, which the rule at {} leaves out: an ended node's "
+            "last value could move the robot",
+            rule->origin);
+    } else if (rule != nullptr) {
+        text = fmt::format("the rule at {} leaves the topic out", rule->origin);
+    }
+    return {std::move(text),
+            fmt::format("if an old value is safe, {} gives the topic crash cover",
+                        cited(shell_command("sudo durabilityctl keep --after-crash", topic)))};
 }
 
 // A writer's cleanup delay would delete what the operator has asked to keep. ROS 2 itself cannot
@@ -131,7 +140,10 @@ ServeReason explain(ServeVerdict verdict,
             return {"the writer offers VOLATILE, so there is nothing to keep",
                     fmt::format("let the writer offer {}", name(weakest_served(rule)))};
         case ServeVerdict::too_weak: {
-            if (rule != nullptr && rule->kind == TopicKind::command) return explain_command(*rule);
+            if (const auto ros = ros_topic_of_dds(topic);
+                ros && offered == DurabilityKind::transient_local &&
+                (rule == nullptr || asks_for_cover(*rule)))
+                return explain_uncovered(rule, *ros);
             ServeReason reason{
                 fmt::format("the writer offers {}, and the weakest durability served {} is {}",
                             name(offered),
@@ -224,6 +236,12 @@ ResolvedContract resolve(const TopicRule* rule,
 ResolvedContract resolve_group(const TopicRule* rule,
                                const GroupMeta& meta,
                                const Contract& daemon_default) {
+    if (rule != nullptr && rule->default_scope && exceeds_cover(*rule, meta.key.durability) &&
+        !is_static_transforms(meta.key)) {
+        TopicRule as_written = *rule;
+        as_written.default_scope.reset();
+        return resolve(&as_written, meta.qos.durability_service, daemon_default);
+    }
     ResolvedContract result = resolve(rule, meta.qos.durability_service, daemon_default);
     Contract& contract = result.contract;
     if (rule != nullptr && !rule->contract.cleanup_delay &&

@@ -14,16 +14,19 @@ constexpr ServePolicy crash_cover{.outlives = ServePolicy::Outlives::crash,
 
 ServePolicy policy_of(const TopicRule* rule, DurabilityKind offered) {
     ServePolicy policy;
-    if (rule == nullptr) return policy;
-    if (asks_for_cover(*rule) && offered == DurabilityKind::transient_local &&
-        offered >= weakest_served(rule)) {
+    if (rule == nullptr || exceeds_cover(*rule, offered)) return policy;
+    if (asks_for_cover(*rule) && offered >= weakest_served(rule)) {
         policy = crash_cover;
+        if (rule->after == ServeAfter::possible_crash)
+            policy.outlives = ServePolicy::Outlives::possible_crash;
         if (rule->until == ServeUntil::launch_end) {
             policy.outlives = ServePolicy::Outlives::any_end_in_launch;
             policy.skips_streams = false;
         }
     }
-    policy.is_for_local_readers = rule->readers == ReaderHosts::local;
+    policy.readers = rule->readers;
+    // The last message of a stream cannot mislead a reader that never gets it.
+    if (!policy.has_readers()) policy.is_shared_with_daemons = policy.skips_streams = false;
     return policy;
 }
 

@@ -1,4 +1,4 @@
-// Crash cover (`after: crash`, `until: launch_end`): its policy, and which writers it records. See
+// Crash cover (the rule options `after` and `until`): its policy, and which writers it records. See
 // durabilityd-ros2(7). Pure.
 #pragma once
 

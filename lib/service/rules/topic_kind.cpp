@@ -1,5 +1,6 @@
 #include "service/rules/topic_kind.hpp"
 
+#include "discovery/peer_facts.hpp"
 #include "model/map_topics.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
@@ -24,6 +25,13 @@ bool has_frames(const ServedGroup& group) {
     return is_static_transforms(group.meta.key) && !group.lacks_frames;
 }
 
+bool joins_transforms(const ServedGroup& group, const SourceWriter& writer) {
+    return is_static_transforms(group.meta.key) &&
+           group.meta.contract.history == ContractHistory::keep_last &&
+           !discovery::peer_facts(writer.data.vendor).announces_depth &&
+           writer.data.qos.history == History{};
+}
+
 bool has_one_series(const ServedGroup& group) {
     return group.meta.contract.history == ContractHistory::keep_last && !group.meta.key.keyed &&
            !has_frames(group) && !has_parts(group);
@@ -36,6 +44,10 @@ bool keeps_one_value(const ServedGroup& group) {
 bool is_kept_map(const ServedGroup& group) {
     return is_map(group.meta.key) && keeps_one_value(group) && !group.policy.is_cover() &&
            group.meta.key.ownership == OwnershipKind::shared;
+}
+
+bool is_description(const ServedGroup& group) {
+    return is_map(group.meta.key) || group.policy.outlives == ServePolicy::Outlives::possible_crash;
 }
 
 bool restart_replaces(const ServedGroup& group) {

@@ -17,6 +17,11 @@ namespace durability::service {
 // can change with a sample, because it is false while no stored payload is a TFMessage.
 [[nodiscard]] bool has_frames(const ServedGroup& group);
 
+// Whether each tf_static message of the writer is stored together with the writer's earlier
+// transforms of other child frames. That is so if the writer does not announce how many messages it
+// keeps: a bridge on Fast DDS 2 sends one for each transform, and keeps them all.
+[[nodiscard]] bool joins_transforms(const ServedGroup& group, const SourceWriter& writer);
+
 // Whether the group is KEEP_LAST without keys, frames or parts, so all its samples form one series.
 [[nodiscard]] bool has_one_series(const ServedGroup& group);
 
@@ -26,6 +31,10 @@ namespace durability::service {
 // Whether that value is a map with requested durability. A reader gets one map, and a live
 // publisher's outranks an ended one's.
 [[nodiscard]] bool is_kept_map(const ServedGroup& group);
+
+// Whether the samples stay true without their publisher: a map, or what a rule covers after a
+// merely possible crash.
+[[nodiscard]] bool is_description(const ServedGroup& group);
 
 // Whether the samples of a restarted node replace those of its earlier run (rule H6).
 [[nodiscard]] bool restart_replaces(const ServedGroup& group);

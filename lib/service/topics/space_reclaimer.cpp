@@ -44,9 +44,8 @@ bool SpaceReclaimer::purge_for(const ServedGroup& group, std::string_view limit)
             (!counts_any_storage && other->meta.storage != group.meta.storage))
             continue;
         for (const Guid& source : other->authors) {
-            const Publisher& publisher = sources_.of(source);
-            if (!publisher.is_live() && !cover_.why_withheld(*other, source).empty())
-                withheld.emplace_back(publisher.ended_at, source, other.get());
+            if (cover_.is_spent(*other, source))
+                withheld.emplace_back(sources_.of(source).ended_at, source, other.get());
         }
     }
     if (withheld.empty()) return false;

@@ -88,14 +88,13 @@ void TopicManager::retract_unowned(Now now) {
             for (const auto& [writer, key] : ingest_.standby().all())
                 std::ranges::move(endpoint_names(side, key), std::inserter(owned, owned.end()));
             std::ranges::move(ingest_.streams().reader_names(), std::inserter(owned, owned.end()));
-            owned.insert(std::string(RosGraph::reader_name));
-            owned.insert(std::string(RosGraph::writer_name));
         } else if (context_.config.diagnostics) {
             owned.insert(std::string(DiagnosticsWriter::entity_name));
         }
         std::map<std::string, EntityId> ids = context_.entities.all(side);
         std::erase_if(ids, [&](const auto& entry) {
             return owned.contains(entry.first) || MatchHealer::owns(entry.first) ||
+                   RosGraph::owns(entry.first) ||
                    (writers_may_return() && !given_up.contains(entry.first));
         });
         return ids;

@@ -230,6 +230,7 @@ struct ResumeWriter {
     Arrival restarted_after{0};  // see Publisher::restarted_after
     // The last sample may be another daemon's copy from a later run than the samples before it.
     bool has_copies{false};
+    bool wants_value{false};  // the answer has WriterResumed::value
 };
 // The writer counts from the beginning again under the same GUID (an incarnation of its own): what
 // it sends from now on is newer than everything stored and not a duplicate of it. Nothing that it
@@ -512,6 +513,7 @@ struct WriterResumed {
     Arrival last_arrival{0};  // of the whole store, so far
     // The number of the sample `writer.last_written`, if that is stored and not safe yet. Else 0.
     SequenceNumber last_unsafe{};
+    Buffer value{};  // the payload of the writer's last sample; empty: that is not retained
 };
 // Values that a writer had asked to keep were evicted for a limit, or rejected at one.
 struct SamplesDropped {

@@ -74,6 +74,8 @@ enum class RecordType : std::uint8_t {
     withheld_purge,    // a purge of a withheld topic
     moved_order,       // where a moved source's samples stand in a history
     overtaken,         // the samples of a source that have arrived after newer ones
+    process_end,       // how a publisher's process has ended
+    parent_frames,     // the parents of a publisher's child frames
 };
 
 struct RecordSpec {
@@ -136,6 +138,8 @@ inline constexpr auto record_schema = std::to_array<RecordSpec>({
     {RecordType::withheld_purge,   RecordKind::store,    'w',        {33},              false},
     {RecordType::moved_order,      RecordKind::identity, 'R',        {17},              true},
     {RecordType::overtaken,        RecordKind::identity, 'T',        {17},              true},
+    {RecordType::process_end,      RecordKind::identity, 'Z',        {17},              true},
+    {RecordType::parent_frames,    RecordKind::identity, 'E',        {17},              true},
 });
 // clang-format on
 

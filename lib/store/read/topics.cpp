@@ -299,8 +299,12 @@ std::optional<Publisher> find_publisher(const RecordFile::Table& records, const 
     const auto record_of = [&](RecordType type) {
         return records.find({RecordKind::identity, source_key(type, writer)});
     };
-    if (const auto found = record_of(RecordType::publisher); found != records.end())
-        return decode_publisher(found->second);
+    if (const auto found = record_of(RecordType::publisher); found != records.end()) {
+        std::optional<Publisher> publisher = decode_publisher(found->second);
+        if (const auto end = record_of(RecordType::process_end); publisher && end != records.end())
+            publisher->process_end = decode_process_end(end->second);
+        return publisher;
+    }
     const auto format_2 = record_of(RecordType::author);
     return format_2 == records.end() ? std::nullopt : decode_author(format_2->second);
 }

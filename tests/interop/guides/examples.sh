@@ -43,13 +43,16 @@ case_ros2_loopback() {
     ! shows 239.255.0.1 ip maddress show dev eth0 || fail "the daemon still takes part in discovery on eth0"
 }
 
+case_ros2_after_crash() {
+    run_example ros2-after-crash
+    survives_crash /labels
+}
+
 case_ros2_never() {
+    survives_crash /keepout/map
     configure_example ros2-never reload
-    publish /motor_enable 1 --node panel --wait-matched 0
-    await shows 'serve: never' durabilityctl explain /motor_enable
-    crash
-    late_subscriber /motor_enable '' --timeout 2
-    survives_crash /mode
+    late_subscriber /keepout/map '' --timeout 2
+    survives_crash /map
 }
 
 case_ros2_rescue() {

@@ -1,4 +1,4 @@
-// Under the packaged rules the daemon stands in for a crashed publisher, and for no other.
+// Under crash cover the daemon stands in for a crashed publisher, and for no other.
 #include "scenario.hpp"
 
 #include <catch2/catch.hpp>

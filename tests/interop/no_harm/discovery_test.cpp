@@ -39,7 +39,7 @@ void command_from_laptop(std::string_view rules) {
     });
 }
 
-TEST_CASE("a confined robot gets no command from a laptop: packaged", "[H3]") {
+TEST_CASE("a confined robot gets no command from a laptop: covered", "[H3]") {
     command_from_laptop("");
 }
 
@@ -83,7 +83,7 @@ void two_robots(std::string_view rules) {
     });
 }
 
-TEST_CASE("two confined robots with a daemon each keep their own maps: packaged", "[H3]") {
+TEST_CASE("two confined robots with a daemon each keep their own maps: covered", "[H3]") {
     two_robots("");
 }
 

@@ -2,6 +2,8 @@
 
 #include "expect.hpp"
 
+#include "support/places.hpp"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -33,6 +35,7 @@ Host::Host(std::string name, int number)
                     (world_.directory() / "machine-id").string()));
     std::filesystem::create_directory(world_.directory() / "conf.d");
     std::filesystem::copy(packaged_rules(), world_.directory() / "conf.d");
+    cover_all_topics(world_);
     world_.start_daemon_with(entry());
     world_.start_peers_with(entry());
     world_.use_daemon_interfaces({});
@@ -150,6 +153,19 @@ void Host::hide_proc() {
                      ln -s "$0/self" "$0/$$" /proc; exec "$@")",
                   (world_.directory() / "proc").string()});
     world_.start_daemon_with(words);
+}
+
+void Host::hide_exit_status() {
+    Words words = entry();
+    words.insert(words.end(),
+                 {"env",
+                  "LD_PRELOAD=" + test::program_path("libno_exit_status.so"),
+                  "ASAN_OPTIONS=verify_asan_link_order=0"});
+    world_.start_daemon_with(words);
+}
+
+void Host::use_only_packaged_rules() const {
+    std::filesystem::remove(world_.directory() / "conf.d" / file_that_covers_all);
 }
 
 void Host::reboot() {

@@ -36,6 +36,11 @@ class Host {
     void start_daemon(std::string_view rules = "", std::string_view more = "");
     // From its next start on, the daemon sees no other process in /proc, and no socket table.
     void hide_proc();
+    // From its next start on, the daemon learns when processes end, but not their exit status.
+    void hide_exit_status();
+    // Without this call a last rule gives every latched topic crash cover, so that a scenario can
+    // test cover with states and commands.
+    void use_only_packaged_rules() const;
     // Restarts the daemon with an empty runtime directory.
     void reboot();
     [[nodiscard]] World& world() { return world_; }

@@ -152,20 +152,20 @@ TEST_CASE("a subscriber sees the daemon's publisher only while that has a value"
     for_each_vendor([](Site& site, Vendor vendor) {
         site.robot.start_daemon();
         latch_and_end(site.robot, {site.robot, vendor, "panel"}, "/mode", "manual", Fate::ended);
-        Node recorder(site.robot, vendor, "recorder");
-        site.robot.await_output({"explain", "/mode"}, recorder.subscribe("/mode"));
+        Node early(site.robot, vendor, "early");
+        site.robot.await_output({"explain", "/mode"}, early.subscribe("/mode"));
         watch(1s);
-        expect(recorder.alive_count("/mode") == 0, "no publisher after a clean exit");
+        expect(early.alive_count("/mode") == 0, "no publisher after a clean exit");
         Node sibling(site.robot, vendor, "sibling");
-        Node panel(site.robot, vendor, "panel", {}, &sibling);
-        panel.latch("/mode", "auto");
-        recorder.await_value("/mode", "auto");
-        site.robot.await_stored("/mode", "auto");
-        panel.end(Fate::killed);
-        expect_late_subscribers(site.robot, {{"/mode", {"auto"}}});
+        latch_and_end(
+            site.robot, {site.robot, vendor, "panel", {}, &sibling}, "/mode", "auto", Fate::killed);
+        Node late(site.robot, vendor, "late");
+        late.subscribe("/mode");
+        late.await_value("/mode", "auto");
+        await([&] { return late.alive_count("/mode") == 1; }, "the daemon is the publisher");
         sibling.end(Fate::ended);
-        await([&] { return recorder.alive_count("/mode") == 0; }, "no publisher after the launch");
-        recorder.expect_received("/mode", {"auto"});
+        await([&] { return late.alive_count("/mode") == 0; }, "no publisher after the launch");
+        late.expect_received("/mode", {"auto"});
     });
 }
 

@@ -27,6 +27,8 @@ Node::Node(const Host& host,
             command.insert(command.begin(), {"env", option});
         } else if (option == "pid_namespace") {
             command.insert(command.begin(), {"unshare", "--pid", "--kill-child"});
+        } else if (option == "launcher") {
+            command.insert(command.begin(), {"sh", "-c", R"("$@"; exit 0)", "launcher"});
         } else {
             command.push_back(option);
         }
@@ -44,6 +46,15 @@ std::string Node::ask(const std::string& command) {
         return answer->substr(done.size());
     throw std::runtime_error(
         fmt::format("{} fails `{}`:\n{}", label_, command, process_->output()));
+}
+
+void Node::exit(int status) {
+    process_->write_line(fmt::format("exit {}", status));
+    await_end();
+}
+
+void Node::await_end() {
+    expect(process_->wait(longest_wait).has_value(), label_ + " ends");
 }
 
 std::string Node::advertise(const std::string& topic, const std::string& qos) {

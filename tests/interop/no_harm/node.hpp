@@ -13,6 +13,7 @@ class Node {
     // The node is in the process group of `sibling`, as in one launch. Null: in one of its own.
     // An option that begins with a capital letter is an environment variable, NAME=VALUE.
     // With `pid_namespace` the node is the first process of a namespace, and only a kill ends it.
+    // With `launcher` it is the child of a process without DDS, which leads its process group.
     Node(const Host& host,
          Vendor vendor,
          const std::string& node_name,
@@ -52,7 +53,14 @@ class Node {
                              const std::string& repeatable = "") const;
 
     void end(Fate fate) { meet(*process_, fate); }
+    // With `launcher`, signal() is for the launcher, and raise() for the node.
     void signal(int number) { process_->kill(number); }
+    void raise(int number) { process_->write_line("raise " + std::to_string(number)); }
+    // Shuts DDS down, and exits with that status.
+    void exit(int status);
+    // Reaps the process, or its launcher.
+    void await_end();
+    void withdraw(const std::string& topic) { ask("withdraw " + topic); }
 
   private:
     std::string ask(const std::string& command);

@@ -36,7 +36,7 @@ void go_then_stop(std::string_view rules) {
     });
 }
 
-TEST_CASE("a volatile subscriber gets no second GO after STOP: packaged", "[H1][quick]") {
+TEST_CASE("a volatile subscriber gets no second GO after STOP: covered", "[H1][quick]") {
     go_then_stop("");
 }
 
@@ -62,7 +62,7 @@ void released_then_pressed(std::string_view rules) {
     });
 }
 
-TEST_CASE("a late subscriber gets only the live publisher's newer value: packaged", "[H2][quick]") {
+TEST_CASE("a late subscriber gets only the live publisher's newer value: covered", "[H2][quick]") {
     released_then_pressed("");
 }
 
@@ -92,7 +92,7 @@ void recalibration(std::string_view rules) {
     });
 }
 
-TEST_CASE("a new static transform replaces only its own frame: packaged", "[H2]") {
+TEST_CASE("a new static transform replaces only its own frame: covered", "[H2]") {
     recalibration("");
 }
 
@@ -179,7 +179,7 @@ void namesakes(std::string_view rules) {
     });
 }
 
-TEST_CASE("two live nodes of one name both keep their transforms: packaged", "[H6]") {
+TEST_CASE("two live nodes of one name both keep their transforms: covered", "[H6]") {
     namesakes("");
 }
 

@@ -161,7 +161,7 @@ void two_broadcasters(std::string_view rules) {
     });
 }
 
-TEST_CASE("two broadcasters that live and crash together are both served: packaged",
+TEST_CASE("two broadcasters that live and crash together are both served: covered",
           "[parts][cpu:5]") {
     two_broadcasters("");
 }

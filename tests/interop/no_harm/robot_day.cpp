@@ -103,7 +103,7 @@ class Day {
         }
     }
 
-    // The packaged rules serve other hosts only the map.
+    // Crash cover serves other hosts only the map.
     [[nodiscard]] bool may_be_served(const Listener& listener, const Role& talker) const {
         return hears(listener, talker) && (listener.role.on_robot || talker.topic == "/map");
     }

@@ -78,7 +78,10 @@ TEST_CASE("a subscriber with the announced depth holds the parts of five crashed
 
     // The subscriber takes nothing until all has arrived, so it holds only as much as its depth.
     const Peer bridge =
-        join(world, Vendor::cyclone, "rt/markers", markers + Words{"--announced-depth", "--lazy"});
+        join(world,
+             Vendor::cyclone,
+             "rt/markers",
+             markers + Words{"--node", "foxglove_bridge", "--announced-depth", "--lazy"});
     const Values values = leave_when_served(world, *bridge, "rt/markers").values[0];
     INFO(bridge->output());
     CHECK_THAT(values, Catch::UnorderedEquals(all));

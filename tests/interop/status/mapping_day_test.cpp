@@ -31,7 +31,7 @@ void replay_bag(const Host& robot, Vendor vendor) {
     player.signal(SIGHUP);
 }
 
-// SLAM runs in a launch of its own, saves its map through a child, and crashes much later.
+// SLAM runs in a launch of its own, saves its map through a child, and crashes.
 void map_save_and_crash(const Console& console, Vendor vendor) {
     const Host& robot = console.host();
     Node launcher(robot, vendor, "launch_ros_4711", {long_lease});
@@ -47,10 +47,9 @@ void map_save_and_crash(const Console& console, Vendor vendor) {
     Node saver(robot, vendor, "map_saver", {}, &launcher);
     saver.subscribe("/map", "grid");
     saver.await_value("/map", "80");
-    console.await_text("durabilityctl explain /map", "Members: /map_saver, /slam_toolbox");
+    console.await_text("durabilityctl explain /map", "Members: /slam_toolbox");
     saver.expect_received("/map", {"80"});
     saver.end(Fate::ended);
-    std::this_thread::sleep_for(16s);
     publish_map(console, slam, "120");
     slam.expect_received("/tf_static", {});
     slam.end(Fate::killed);
@@ -83,6 +82,7 @@ void drive(const Host& robot, Vendor vendor) {
 
 TEST_CASE("a whole mapping day: map, save, crash, fetch the map, drive", "[mapping]") {
     for_each_vendor([](Site& site, Vendor vendor) {
+        site.robot.use_only_packaged_rules();
         const Console console(site.robot);
         replay_bag(site.robot, vendor);
         map_save_and_crash(console, vendor);

@@ -124,12 +124,13 @@ TEST_CASE("the instances of a client's keyed topic are told apart", "[server]") 
     expect_exactly(*subscribe(world, keyed), 3);
 }
 
-// ROS 2 nodes behind a server, and a daemon with the packaged rules.
+// ROS 2 nodes behind a server, and a daemon that covers every latched topic.
 class CoveredRobot {
   public:
     CoveredRobot() : world("", server.setting()) {
         std::filesystem::create_directory(world.directory() / "conf.d");
         std::filesystem::copy(packaged_rules(), world.directory() / "conf.d");
+        cover_all_topics(world);
         server.start();
         world.start_daemon();
     }

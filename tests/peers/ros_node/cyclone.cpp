@@ -69,15 +69,17 @@ Qos qos_with(const std::string& user_data) {
     return qos;
 }
 
-Qos qos_of(const EndpointSettings& settings) {
+Qos qos_of(const EndpointSettings& settings, const std::string& partition) {
     Qos owner = qos_with(settings.user_data);
     dds_qos_t* const qos = owner.get();
     dds_qset_reliability(qos, DDS_RELIABILITY_RELIABLE, DDS_INFINITY);
-    dds_qset_history(qos, DDS_HISTORY_KEEP_LAST, settings.depth);
+    const auto history = settings.depth == 0 ? DDS_HISTORY_KEEP_ALL : DDS_HISTORY_KEEP_LAST;
+    dds_qset_history(qos, history, settings.depth);
+    if (!partition.empty()) dds_qset_partition1(qos, partition.c_str());
     dds_qset_writer_data_lifecycle(qos, false);
     if (settings.latched) {
         dds_qset_durability(qos, DDS_DURABILITY_TRANSIENT_LOCAL);
-        dds_qset_durability_service(qos, 0, DDS_HISTORY_KEEP_LAST, settings.depth, -1, -1, -1);
+        dds_qset_durability_service(qos, 0, history, settings.depth, -1, -1, -1);
     }
     dds_qset_lifespan(qos, duration(settings.lifespan_ms));
     dds_qset_deadline(qos, duration(settings.deadline_ms));
@@ -166,7 +168,8 @@ class CycloneSubscription final : public Subscription {
 class Cyclone final : public Middleware {
   public:
     explicit Cyclone(const ParticipantSettings& settings)
-        : domain_(need(dds_create_domain(0, configuration(settings).c_str()), "create domain")),
+        : partition_(settings.partition),
+          domain_(need(dds_create_domain(0, configuration(settings).c_str()), "create domain")),
           participant_(need(dds_create_participant(0, qos_with(settings.user_data).get(), nullptr),
                             "create participant")) {}
     ~Cyclone() override { dds_delete(domain_); }
@@ -174,12 +177,12 @@ class Cyclone final : public Middleware {
     [[nodiscard]] Gid gid() const override { return gid_of(participant_); }
     std::unique_ptr<Publisher> advertise(const EndpointSettings& settings) override {
         return std::make_unique<CyclonePublisher>(
-            participant_, topic(settings), qos_of(settings), type_);
+            participant_, topic(settings), qos_of(settings, partition_), type_);
     }
     std::unique_ptr<Subscription> subscribe(const EndpointSettings& settings,
                                             Callback callback) override {
         return std::make_unique<CycloneSubscription>(
-            participant_, topic(settings), qos_of(settings), std::move(callback));
+            participant_, topic(settings), qos_of(settings, partition_), std::move(callback));
     }
 
   private:
@@ -220,6 +223,7 @@ class Cyclone final : public Middleware {
         return type;
     }
 
+    std::string partition_;
     dds_entity_t domain_;
     dds_entity_t participant_;
     const ddsi_sertype* type_{opaque_sertype()};

@@ -106,7 +106,8 @@ Qos qos_of(const EndpointSettings& settings) {
     qos.reliability().kind = dds::RELIABLE_RELIABILITY_QOS;
     qos.durability().kind =
         settings.latched ? dds::TRANSIENT_LOCAL_DURABILITY_QOS : dds::VOLATILE_DURABILITY_QOS;
-    qos.history().depth = settings.depth;
+    qos.history().depth = std::max(settings.depth, 1);
+    if (settings.depth == 0) qos.history().kind = dds::KEEP_ALL_HISTORY_QOS;
     qos.resource_limits().max_samples = 0;  // unlimited
     qos.resource_limits().max_instances = 0;
     qos.resource_limits().max_samples_per_instance = 0;
@@ -118,6 +119,14 @@ Qos qos_of(const EndpointSettings& settings) {
     qos.liveliness().lease_duration = duration(settings.liveliness_ms);
     qos.liveliness().announcement_period = duration(settings.liveliness_ms / 3);
     if (settings.strength > 0) qos.ownership().kind = dds::EXCLUSIVE_OWNERSHIP_QOS;
+    return qos;
+}
+
+// Qos is PublisherQos or SubscriberQos.
+template <class Qos>
+Qos in_partition(const std::string& partition) {
+    Qos qos;
+    if (!partition.empty()) qos.partition().push_back(partition.c_str());
     return qos;
 }
 
@@ -191,10 +200,12 @@ class FastDds final : public Middleware {
         : describes_types_(settings.describes_types),
           participant_(need(factory().create_participant(0, participant_qos(settings)),
                             "create participant")),
-          publisher_(
-              need(participant_->create_publisher(dds::PUBLISHER_QOS_DEFAULT), "create publisher")),
-          subscriber_(need(participant_->create_subscriber(dds::SUBSCRIBER_QOS_DEFAULT),
-                           "create subscriber")) {}
+          publisher_(need(
+              participant_->create_publisher(in_partition<dds::PublisherQos>(settings.partition)),
+              "create publisher")),
+          subscriber_(need(
+              participant_->create_subscriber(in_partition<dds::SubscriberQos>(settings.partition)),
+              "create subscriber")) {}
     ~FastDds() override {
         participant_->delete_contained_entities();
         factory().delete_participant(participant_);

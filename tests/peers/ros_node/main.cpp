@@ -1,7 +1,7 @@
 // A scripted stand-in for a ROS 2 node, with the names, QoS and graph messages of a real one.
 //
-//   ros_node_VENDOR NAME [iron | lyrical] [nameless] [lease=MS] [localhost_only |
-//       localhost_range | initial_peer | profile]
+//   ros_node_VENDOR NAME [iron | lyrical] [nameless] [lease=MS] [partition]
+//       [localhost_only | localhost_range | initial_peer | profile]
 //
 // A lyrical node is an iron node that, on Fast DDS 3, announces and describes its message types.
 // A nameless node sends no graph message, like one that ends before its first has arrived.
@@ -10,18 +10,21 @@
 //
 //   advertise TOPIC QOS...   the writer's GUID
 //   subscribe TOPIC QOS...   the reader's GUID; each value is then printed as "GOT TOPIC VALUE"
-//   publish TOPIC VALUE...   one word or, on a tf_static topic, any number of CHILD_FRAME=X
+//   publish TOPIC VALUE...   one word or, on a tf_static topic, any number of [PARENT>]CHILD=X
 //   matched TOPIC            the publisher's number of subscriptions
 //   acknowledged TOPIC       1 when all of them have acknowledged everything, else 0
 //   alive TOPIC              the subscription's alive_count
-//   exit                     a clean shutdown, as at the end of stdin; not answered
+//   withdraw TOPIC           deletes the publisher
+//   exit [STATUS]            a clean shutdown, as at the end of stdin; not answered
+//   raise SIGNAL             not answered
 //
 // QOS: volatile, depth=N, lifespan=MS, deadline=MS, liveliness=MS, strength=N. The default is
-// latched with depth 1. The values of the topic ros_discovery_info are node names. A message in the
-// wrong layout has the value MALFORMED.
+// latched with depth 1, and depth=0 is KEEP_ALL. The values of the topic ros_discovery_info are
+// node names. A message in the wrong layout has the value MALFORMED.
 //
-// Two more words select the topic's type. With `flag` it is a Bool with the value 0 or 1. With
-// `grid` it is a square OccupancyGrid of 5 cm cells, whose value is their number along a side.
+// More words select the topic's type. With `flag` it is a Bool with the value 0 or 1. With
+// `grid` it is a square OccupancyGrid of 5 cm cells, whose value is their number along a side. With
+// `pose` it is a PoseWithCovarianceStamped, whose value is x; a subscriber prints "pose".
 #include "messages.hpp"
 #include "middleware.hpp"
 #include "options.hpp"
@@ -31,12 +34,14 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <csignal>
 #include <iostream>
 #include <iterator>
 #include <map>
 #include <optional>
 #include <sstream>
 #include <stdexcept>
+#include <tuple>
 
 namespace peer::ros {
 namespace {
@@ -48,6 +53,7 @@ constexpr const char* graph_type = "rmw_dds_common::msg::dds_::ParticipantEntiti
 constexpr const char* diagnostics_type = "diagnostic_msgs::msg::dds_::DiagnosticArray_";
 constexpr const char* transforms_type = "tf2_msgs::msg::dds_::TFMessage_";
 constexpr const char* grid_type = "nav_msgs::msg::dds_::OccupancyGrid_";
+constexpr const char* pose_type = "geometry_msgs::msg::dds_::PoseWithCovarianceStamped_";
 constexpr const char* flag_type = "std_msgs::msg::dds_::Bool_";
 
 // Words of the form NAME or NAME=NUMBER.
@@ -74,6 +80,7 @@ class Flags {
 
 std::string type_of(const std::string& topic, Flags& flags) {
     if (flags.take("grid") != 0) return grid_type;
+    if (flags.take("pose") != 0) return pose_type;
     if (flags.take("flag") != 0) return flag_type;
     if (topic == graph_topic) return graph_type;
     if (topic == "/diagnostics") return diagnostics_type;
@@ -91,6 +98,7 @@ Words values_of(const std::string& type, const Message& message, std::size_t gid
         if (type == graph_type) return decode_node_names(message, gid_size);
         if (type == diagnostics_type) return decode_diagnostics(message);
         if (type == transforms_type) return decode_transforms(message);
+        if (type == pose_type) return {"pose"};
         if (type == grid_type) return {std::to_string(decode_grid(message))};
         return {type == flag_type ? std::to_string(message.at(0)) : decode_string(message)};
     } catch (const std::out_of_range&) {
@@ -100,6 +108,7 @@ Words values_of(const std::string& type, const Message& message, std::size_t gid
 
 Message message_of(const std::string& type, const Words& values) {
     if (type == transforms_type) return encode_transforms(values);
+    if (type == pose_type) return encode_pose(std::stod(values.at(0)));
     if (type == grid_type) return encode_grid(std::stoul(values.at(0)));
     if (type == flag_type) return {static_cast<std::uint8_t>(std::stoi(values.at(0))), 0, 0, 0};
     return encode_string(values.at(0));
@@ -132,6 +141,15 @@ class Node {
         if (verb == "publish") {
             publishers_.at(topic)->publish(message_of(published_types_.at(topic), words));
             return {};
+        }
+        if (verb == "withdraw") {
+            const auto leaving = publishers_.extract(topic);
+            announce();
+            return {};
+        }
+        if (verb == "raise") {
+            std::ignore = std::signal(std::stoi(topic), SIG_DFL);
+            return std::to_string(std::raise(std::stoi(topic)));
         }
         if (verb == "matched") return std::to_string(publishers_.at(topic)->matched());
         if (verb == "acknowledged") return publishers_.at(topic)->is_acknowledged() ? "1" : "0";
@@ -201,13 +219,15 @@ class Node {
     std::map<std::string, std::unique_ptr<Subscription>> subscriptions_;
 };
 
-void run_node(const std::string& name, Flags flags) {
+// Returns the exit status.
+int run_node(const std::string& name, Flags flags) {
     ParticipantSettings settings;
     settings.lease_ms = flags.take("lease");
     if (flags.take("localhost_only") != 0) settings.discovery = Discovery::localhost_only;
     if (flags.take("localhost_range") != 0) settings.discovery = Discovery::localhost_range;
     if (flags.take("initial_peer") != 0) settings.discovery = Discovery::initial_peer;
     if (flags.take("profile") != 0) settings.discovery = Discovery::profile;
+    if (flags.take("partition") != 0) settings.partition = "robot";
     settings.describes_types = flags.take("lyrical") != 0;
     const bool is_iron = flags.take("iron") != 0 || settings.describes_types;
     const bool is_nameless = flags.take("nameless") != 0;
@@ -215,15 +235,21 @@ void run_node(const std::string& name, Flags flags) {
 
     Node node(is_nameless ? std::nullopt : std::optional(name), is_iron, settings);
     emit("READY");
-    for (std::string line; std::getline(std::cin, line) && line != "exit";) {
+    int status = 0;
+    for (std::string line; std::getline(std::cin, line);) {
         std::istringstream in(line);
         std::string verb;
         std::string topic;
         in >> verb >> topic;
+        if (verb == "exit") {
+            status = topic.empty() ? 0 : std::stoi(topic);
+            break;
+        }
         const Words words(std::istream_iterator<std::string>{in}, {});
         emit("DONE " + node.execute(verb, topic, words));
     }
     node.shut_down();
+    return status;
 }
 
 }  // namespace
@@ -232,7 +258,8 @@ void run_node(const std::string& name, Flags flags) {
 int main(int argc, char** argv) {
     if (argc < 2) peer::fail(peer::exit_usage, "the node's name is missing");
     try {
-        peer::ros::run_node(argv[1], peer::ros::Flags(peer::ros::Words(argv + 2, argv + argc)));
+        return peer::ros::run_node(argv[1],
+                                   peer::ros::Flags(peer::ros::Words(argv + 2, argv + argc)));
     } catch (const std::exception& error) {
         peer::fail(peer::exit_usage, error.what());
     }

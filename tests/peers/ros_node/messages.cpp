@@ -99,8 +99,9 @@ Message encode_transforms(const std::vector<std::string>& transforms) {
         const std::size_t equals = transform.find('=');
         out.number<std::int32_t>(0);  // the stamp's seconds and nanoseconds
         out.number<std::uint32_t>(0);
-        out.text("base_link");
-        out.text(transform.substr(0, equals));
+        const std::size_t child = transform.find('>') + 1;  // 0 without a parent
+        out.text(child == 0 ? "base_link" : transform.substr(0, child - 1));
+        out.text(transform.substr(child, equals - child));
         out.number(std::stod(transform.substr(equals + 1)));
         for (const double value : rest_of_pose)
             out.number(value);
@@ -120,6 +121,19 @@ std::vector<std::string> decode_transforms(const Message& message) {
     }
     in.finish();
     return transforms;
+}
+
+Message encode_pose(double x) {
+    constexpr int covariances = 36;
+    Encoder out;
+    out.number<std::uint64_t>(0);  // the stamp
+    out.text("map");
+    out.number(x);
+    for (const double value : rest_of_pose)
+        out.number(value);
+    for (int left = covariances; left > 0; --left)
+        out.number(0.0);
+    return out.finish();
 }
 
 Message encode_grid(std::size_t side) {

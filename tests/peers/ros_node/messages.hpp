@@ -9,7 +9,11 @@ namespace peer::ros {
 Message encode_string(const std::string& text);
 std::string decode_string(const Message& message);
 
-// tf2_msgs/TFMessage. A transform from base_link is written as CHILD_FRAME=X.
+// geometry_msgs/PoseWithCovarianceStamped in the frame `map`.
+Message encode_pose(double x);
+
+// tf2_msgs/TFMessage. A transform is written as CHILD=X. To encode one from another frame than
+// base_link, write PARENT>CHILD=X.
 Message encode_transforms(const std::vector<std::string>& transforms);
 std::vector<std::string> decode_transforms(const Message& message);
 

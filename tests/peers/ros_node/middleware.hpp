@@ -30,6 +30,7 @@ struct ParticipantSettings {
     int announcement_ms{500};
     std::string user_data{"enclave=/;"};
     bool describes_types{false};  // only Fast DDS 3 does
+    std::string partition{};      // of all endpoints, as an XML profile sets it
 };
 
 // Every endpoint is reliable. A duration of 0 is infinite.
@@ -38,7 +39,7 @@ struct EndpointSettings {
     std::string type;
     std::string user_data;
     bool latched{true};
-    int depth{1};
+    int depth{1};  // 0: KEEP_ALL
     int lifespan_ms{0};
     int deadline_ms{0};
     int liveliness_ms{0};

@@ -28,6 +28,7 @@ class DayGenerator {
   public:
     DayGenerator(std::uint64_t seed, Starts starts)
         : random_(seed),
+          random_of_ends_(~seed),
           has_launches_(starts != Starts::alone),
           has_launchers_(starts >= Starts::launchers),
           has_mapping_(starts == Starts::mapping) {}
@@ -57,6 +58,7 @@ class DayGenerator {
                 end(pick(running_), Action::exit);
         }
         finish();
+        choose_ends();
         return std::move(plan_);
     }
 
@@ -101,6 +103,18 @@ class DayGenerator {
         plan_.reveals_process_groups = percent(50);
         topics_ = {pick(std::array{"/map", "/map", "/robot_description"}),
                    pick(std::array{"/estop", "/tf_static"})};
+    }
+
+    void choose_ends() {
+        constexpr std::array kernels{World::Kernel::tells_status,
+                                     World::Kernel::tells_status,
+                                     World::Kernel::tells_end,
+                                     World::Kernel::tells_nothing};
+        plan_.kernel = kernels.at(random_of_ends_() % kernels.size());
+        for (std::size_t node = 0; node < plan_.nodes.size(); ++node) {
+            if (random_of_ends_() % 4 == 0 && !plan_.nodes[node].is_launcher())
+                plan_.misleading_ends.insert(node);
+        }
     }
 
     void episode() {
@@ -423,12 +437,12 @@ class DayGenerator {
         if (!hides_groups(where)) pause();
         const bool is_child = percent(65);
         const std::size_t passer = is_child
-                                       ? start_process(member("map_saver", where, launch))
+                                       ? start_process(member("helper", where, launch))
                                        : latch(member("teleop", where, ++last_launch_), {"/mode"});
         if (is_child) subscribe(passer, topics_.front(), true);
         plan_.wait(300ms + up_to(2000ms));
         end(passer, percent(85) ? Action::exit : Action::crash);
-        plan_.wait(pick(std::array{0s, 12s, 15s, 15s}));
+        plan_.wait(pick(std::array{0s, 2s, 5s, 5s}));
         pause();
         if (launcher) {
             end_launcher(*launcher, {slam});
@@ -584,6 +598,7 @@ class DayGenerator {
     }
 
     std::mt19937_64 random_;
+    std::mt19937_64 random_of_ends_;  // apart, so that a listed seed keeps its steps
     bool has_launches_;
     bool has_launchers_;
     bool has_mapping_;

@@ -64,7 +64,7 @@ bool Launches::has_crashed(std::size_t node) const {
 
 bool Launches::has_passed(std::size_t other, std::size_t node, bool is_seen) const {
     const Period since{timeline_.processes[other].to, timeline_.processes[node].to};
-    if (has_crashed(other) || since.from + 15s + (is_seen ? 200ms : 0ms) > since.to) return false;
+    if (has_crashed(other) || since.from + 5s + (is_seen ? 200ms : 0ms) > since.to) return false;
     return !is_seen || !any_overlaps(timeline_.daemon_down[plan_.nodes[node].placement.host],
                                      {since.from - 4s, since.to});
 }
@@ -84,8 +84,18 @@ bool Launches::spares(std::size_t parent, const EndpointLife& publisher, bool is
     }
     // The daemon needs a round trip to see that the child has outlived the goodbye.
     const Duration round_trip = is_seen ? 2ms : 0ms;
-    return (publisher.topic == "/map" || publisher.topic == "/robot_description") &&
-           !has_crashed(parent) && publisher.life.to < timeline_.processes[parent].to + round_trip;
+    return is_description(publisher.topic) && !has_crashed(parent) &&
+           publisher.life.to < timeline_.processes[parent].to + round_trip;
+}
+
+bool Launches::runs_on(std::size_t node, const Period& period, bool is_seen) const {
+    const auto stays = [&](std::size_t one) {
+        const Period& life = timeline_.processes[one];
+        return is_seen ? life.contains({period.from - 200ms, period.to}) : life.to >= period.to;
+    };
+    if (std::ranges::any_of(members(node, is_seen), stays)) return true;
+    const auto parent = launcher(node, is_seen);
+    return parent && stays(*parent) && (!is_seen || is_alone(node));
 }
 
 bool Launches::has_ended(const EndpointLife& publisher, Duration time) const {

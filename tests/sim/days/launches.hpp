@@ -18,6 +18,8 @@ class Launches {
     [[nodiscard]] bool has_ended(const EndpointLife& publisher, Duration time) const;
     // It has seen enough to know that the cover outlasts `period`.
     [[nodiscard]] bool lasts(const EndpointLife& publisher, const Period& period) const;
+    // Another process of the node's launch, or its launcher, runs until the end of `period`.
+    [[nodiscard]] bool runs_on(std::size_t node, const Period& period, bool is_seen) const;
     // No other process of its launch can have lasted until shortly before its end.
     [[nodiscard]] bool is_alone(std::size_t node) const {
         return have_all_passed(members(node, false), node, true);

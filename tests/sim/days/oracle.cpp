@@ -23,7 +23,7 @@ constexpr Duration time_to_serve = 4s;
 constexpr Duration time_to_probe = 800ms;
 // A daemon takes over its host's subscribers when the other daemon has been silent for this long.
 constexpr Duration time_to_fail_over = 800ms;
-// An ended node's map waits this long for the first map of a live publisher.
+// An ended node's kept map waits this long for the first map of a live publisher.
 constexpr Duration time_for_first_map = 10s;
 // A daemon waits 30 ms for the multicast of a confined process before it talks to that process.
 constexpr Duration time_to_classify = 31ms;
@@ -90,15 +90,10 @@ bool is_map(const std::string& topic) {
     return topic == "/map" || topic == "/robot_description";
 }
 
-// Any other topic may be a command, whatever its name.
-bool is_descriptive(const std::string& topic) {
-    return is_map(topic) || has_frames(topic);
-}
-
 // No limit excuses a stale command.
 void refuse_excuses_for_commands(const Plan& plan, std::vector<Finding>& findings) {
     for (Finding& finding : findings) {
-        if (is_descriptive(plan.subscribers[finding.subscriber].topic)) continue;
+        if (is_description(plan.subscribers[finding.subscriber].topic)) continue;
         if (finding.fault == Fault::unseen_newer) finding.fault = Fault::outdated;
         if (finding.fault == Fault::unseen_end) finding.fault = Fault::stale_end;
     }
@@ -145,7 +140,7 @@ class DayRules {
         if (is_kept_) return check_kept(subscriber, publisher, received, index);
         if (publisher.node.is_tool()) return Fault::of_tool;
         if (is_command(publisher.topic)) return Fault::of_command;
-        if (!is_descriptive(subscriber.topic) && extra.daemon != subscriber.node.placement.host)
+        if (!is_description(subscriber.topic) && extra.daemon != subscriber.node.placement.host)
             return Fault::to_other_host;
         if (is_follow_up(subscriber, publisher, received, index)) {
             const auto order = check_order(subscriber, publisher, received.first(index + 1), index);
@@ -155,9 +150,7 @@ class DayRules {
         }
         if (const auto fault = check_cover(publisher, extra.at)) return fault;
         if (is_premature(subscriber, publisher, extra)) return Fault::premature;
-        if (publisher.messages.end() - std::ranges::find(publisher.messages, value) >
-            publisher.qos.depth)
-            return Fault::not_last;
+        if (is_replaced(publisher, extra.message)) return Fault::not_last;
         const auto order = check_order(subscriber, publisher, received, index);
         if (order && !is_known_limit(*order)) return order;
         if (is_superseded(publisher, extra)) return Fault::superseded;
@@ -199,7 +192,7 @@ class DayRules {
         const Period wait{subscriber.life.from, discovered(subscriber) + time_to_serve};
         const bool awaits_map =
             std::ranges::any_of(timeline_.publishers, [&](const EndpointLife& other) {
-                return other.topic == subscriber.topic && is_map(other.topic) &&
+                return is_kept_ && other.topic == subscriber.topic && is_map(other.topic) &&
                        other.messages.empty() && other.life.overlaps(wait);
             });
         return wait.to + (awaits_map ? time_for_first_map : 0s);
@@ -208,7 +201,7 @@ class DayRules {
     // The parts of the last message of `publisher` that `subscriber` must get.
     [[nodiscard]] std::vector<RosMessage> due(const EndpointLife& subscriber,
                                               const EndpointLife& publisher) const {
-        if (!is_kept_ && (!publisher.crashed || is_command(publisher.topic))) return {};
+        if (!is_kept_ && is_command(publisher.topic)) return {};
         if (publisher.messages.empty() || publisher.topic != subscriber.topic) return {};
         if (!is_latched_node(publisher) || !is_latched_node(subscriber)) return {};
         if (publisher.node.placement != subscriber.node.placement) return {};
@@ -218,7 +211,7 @@ class DayRules {
         if (published(last) + time_to_record > publisher.life.to) return {};
         if (!daemon_watched(publisher, wait.to)) return {};
         if (is_kept_ ? is_left_in_doubt(subscriber) : !is_covered(publisher, wait)) return {};
-        if (!is_kept_ && !is_descriptive(subscriber.topic) && meets_unnamed(subscriber)) return {};
+        if (!is_kept_ && !is_description(subscriber.topic) && meets_unnamed(subscriber)) return {};
 
         std::vector<RosMessage> parts = split_by_frame(plan_.messages[last].content);
         for (const EndpointLife& other : timeline_.publishers) {
@@ -306,7 +299,8 @@ class DayRules {
                                     const Reception& extra) const {
         const Placement& here = subscriber.node.placement;
         if (!is_map(ended.topic) || ended.life.to + time_to_record > subscriber.life.from ||
-            extra.daemon != here.host || extra.at >= waits_since(subscriber) + time_for_first_map)
+            extra.daemon != here.host ||
+            (is_kept_ && extra.at >= waits_since(subscriber) + time_for_first_map))
             return false;
         return std::ranges::any_of(timeline_.publishers, [&](const EndpointLife& other) {
             return other.topic == ended.topic && other.node.placement == here &&
@@ -343,10 +337,52 @@ class DayRules {
         });
     }
 
+    // Fast DDS 2 announces no depth, so each of its transforms lasts until the next of that frame.
+    [[nodiscard]] bool is_replaced(const EndpointLife& publisher, const RosMessage& part) const {
+        const auto later = std::ranges::find(publisher.messages, part.value) + 1;
+        if (part.frames.empty() || publisher.node.vendor != vendor::eprosima)
+            return publisher.messages.end() - later >= publisher.qos.depth;
+        return std::any_of(later, publisher.messages.end(), [&](std::size_t message) {
+            return concern_the_same(part, plan_.messages[message].content);
+        });
+    }
+
+    [[nodiscard]] bool can_learn_status(const EndpointLife& publisher) const {
+        return plan_.kernel == World::Kernel::tells_status && plan_.reveals_process_groups &&
+               !publisher.node.placement.is_in_container;
+    }
+    // Whether the daemon has had the time to find the process, and has seen its end.
+    [[nodiscard]] bool has_learned_status(const EndpointLife& publisher) const {
+        return can_learn_status(publisher) &&
+               publisher.node_started + time_to_record <= publisher.life.to &&
+               !any_overlaps(
+                   timeline_.daemon_down[publisher.node.placement.host],
+                   {publisher.life.to - time_to_rediscover, publisher.life.to + time_to_record});
+    }
+    [[nodiscard]] bool has_failed(const EndpointLife& publisher) const {
+        return publisher.crashed != plan_.misleading_ends.contains(publisher.process);
+    }
+    // Without an exit status, an end without a goodbye is a crash, and a description is covered
+    // after any end while its launch runs on.
+    [[nodiscard]] bool may_have_failed(const EndpointLife& publisher, Duration time) const {
+        if (has_learned_status(publisher)) return has_failed(publisher);
+        return publisher.crashed || (can_learn_status(publisher) && has_failed(publisher)) ||
+               (is_description(publisher.topic) &&
+                launches_.runs_on(publisher.process, {time, time - time_to_send}, false));
+    }
+    [[nodiscard]] bool must_count_as_failed(const EndpointLife& publisher,
+                                            const Period& wait) const {
+        if (has_learned_status(publisher)) return has_failed(publisher);
+        if (can_learn_status(publisher)) return publisher.crashed && has_failed(publisher);
+        return publisher.crashed || (is_description(publisher.topic) &&
+                                     launches_.runs_on(publisher.process, wait, true));
+    }
+
     // Whether the daemon may stand in for the publisher at that time.
     [[nodiscard]] std::optional<Fault> check_cover(const EndpointLife& publisher,
                                                    Duration time) const {
-        if (!publisher.crashed || time < publisher.life.to) return Fault::without_crash;
+        if (time < publisher.life.to || !may_have_failed(publisher, time))
+            return Fault::without_crash;
         if (!publisher.qos.is_latched || !plan_.has_daemon[publisher.node.placement.host])
             return Fault::not_covered;
         if (launches_.has_ended(publisher, time - time_to_send)) return Fault::of_ended_launch;
@@ -369,6 +405,7 @@ class DayRules {
 
     // Whether the daemon must stand in for the crashed publisher throughout `wait`.
     [[nodiscard]] bool is_covered(const EndpointLife& publisher, const Period& wait) const {
+        if (!must_count_as_failed(publisher, wait)) return false;
         // A container that has gone reports no closed port.
         if (publisher.node.placement.is_in_container && launches_.is_alone(publisher.process) &&
             wait.from < publisher.life.to + default_lease(publisher.node.vendor))
@@ -670,9 +707,9 @@ class DayRules {
                    concern_the_same(part, plan_.messages[message].content);
         };
         const bool is_live = other.life.overlaps(wait);
-        // A map is due after the wait for that of a publisher that was there before the subscriber.
+        // A kept map is due after the wait for a publisher that was there before the subscriber.
         if (other.messages.empty())
-            return is_live && (!is_map(other.topic) || other.life.from > wait.from);
+            return is_live && (!is_kept_map(other) || other.life.from > wait.from);
         if (is_live && published(other.messages.front()) > wait.from) return true;
         return std::ranges::any_of(other.messages, [&](std::size_t message) {
             return competes(message) &&

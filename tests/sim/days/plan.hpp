@@ -6,6 +6,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -56,7 +57,10 @@ struct Plan {
     Duration link_delay{500us};
     bool has_bridge{false};             // on host 0, for containers
     bool reveals_process_groups{true};  // false: the daemons cannot see other processes
-    std::vector<RosNodeChoice> nodes;   // one for each process: a respawned node has a new entry
+    World::Kernel kernel{World::Kernel::tells_status};
+    // The nodes whose exit has status 1, or whose crash is a SIGHUP.
+    std::set<std::size_t> misleading_ends;
+    std::vector<RosNodeChoice> nodes;  // one for each process: a respawned node has a new entry
     std::vector<Endpoint> publishers;
     std::vector<Endpoint> subscribers;
     std::vector<Message> messages;

@@ -15,6 +15,7 @@ class DayPlayer {
         world_.use_hosts(host_count);
         if (plan.has_bridge) world_.use_bridge();
         world_.reveals_process_groups = plan.reveals_process_groups;
+        world_.kernel = plan.kernel;
         world_.network.host_link.delay = plan.link_delay;
         if (config != nullptr) world_.config = *config;
         for (std::size_t host = 0; host < host_count; ++host) {
@@ -72,11 +73,12 @@ class DayPlayer {
                 running_.try_emplace(subject, world_, plan_.nodes[subject]);
                 break;
             case Action::exit:
-                running_.at(subject).exit();
+                running_.at(subject).exit(plan_.misleading_ends.contains(subject) ? 1 : 0);
                 running_.erase(subject);
                 break;
             case Action::crash:
-                running_.at(subject).crash();
+                running_.at(subject).crash(plan_.misleading_ends.contains(subject) ? SIGHUP
+                                                                                   : SIGKILL);
                 running_.erase(subject);
                 break;
             case Action::advertise: {

@@ -53,9 +53,11 @@ std::string step_text(const Plan& plan, const Step& step) {
         case Action::start:
             return node_text(plan, subject) + " starts: " + setting_text(plan.nodes[subject]);
         case Action::exit:
-            return node_text(plan, subject) + " exits";
+            return node_text(plan, subject) +
+                   (plan.misleading_ends.contains(subject) ? " exits with 1" : " exits");
         case Action::crash:
-            return node_text(plan, subject) + " CRASHES";
+            return node_text(plan, subject) +
+                   (plan.misleading_ends.contains(subject) ? " gets SIGHUP" : " CRASHES");
         case Action::advertise:
             return fmt::format(
                 "{}: p{}", endpoint_text(plan, plan.publishers[subject], "advertises"), subject);
@@ -163,6 +165,8 @@ std::string report(const Plan& plan,
                                    plan.has_daemon[1],
                                    in_seconds(plan.link_delay));
     if (!plan.reveals_process_groups) text += "the daemons see no process groups\n";
+    if (plan.kernel == World::Kernel::tells_end) text += "the kernel gives no exit status\n";
+    if (plan.kernel == World::Kernel::tells_nothing) text += "the kernel reports no end\n";
     for (const Step& step : with.steps)
         text += fmt::format("{:7.3f} {}\n", in_seconds(step.at), step_text(plan, step));
     std::map<std::size_t, std::string> by_subscriber;

@@ -3,6 +3,7 @@
 #include "base/byte_reader.hpp"
 #include "base/byte_writer.hpp"
 #include "config/loader.hpp"
+#include "support/cover_all.hpp"
 #include "wire/cdr.hpp"
 
 #include <catch2/catch.hpp>
@@ -91,6 +92,17 @@ Config load_config_directory(const std::string& directory) {
     return loaded->config;
 }
 
+const Config& covering_config() {
+    static const Config covering = [] {
+        Config all = packaged_config();
+        const auto rule = config::load_text("zzz-cover-all.yaml",
+                                            fmt::format("topics: [{}]", rule_that_covers_all));
+        all.topics.push_back(rule.value().config.topics.at(0));
+        return all;
+    }();
+    return covering;
+}
+
 std::vector<RosMessage> ros_messages(const AppReader& reader, const Delivered& sample) {
     if (sample.words.size() <= wire::encapsulation_size) return {};
     ByteReader in(ByteView(sample.words).subspan(wire::encapsulation_size), std::endian::little);
@@ -145,14 +157,16 @@ void RosProcess::publish(ModelWriter& writer, const RosMessage& message) {
     world_.say(application_, writer, ros_payload(writer.data().topic, message));
 }
 
-void RosProcess::exit() {
+void RosProcess::exit(std::uint8_t status) {
     publish_graph({});
     application_.retract_endpoints(world_.now());
-    world_.end_application(application_, Ending::farewell);
+    world_.end_application(
+        application_, Ending::farewell, ProcessEnd{ProcessEnd::Kind::exited, status});
 }
 
-void RosProcess::crash() {
-    world_.end_application(application_, Ending::killed);
+void RosProcess::crash(std::uint8_t signal) {
+    world_.end_application(
+        application_, Ending::killed, ProcessEnd{ProcessEnd::Kind::signaled, signal});
 }
 
 void RosProcess::publish_graph(const std::vector<RosNode>& nodes) {

@@ -19,6 +19,7 @@
 #include "support/places.hpp"
 #include "support/ros_graph.hpp"
 
+#include <csignal>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -34,6 +35,9 @@ namespace durability::test {
     static const Config packaged = load_config_directory(source_path("config"));
     return packaged;
 }
+
+// The packaged rules, and behind them the one that covers every other latched topic.
+[[nodiscard]] const Config& covering_config();
 
 enum class RosRelease : std::uint8_t {
     humble,  // Gids of 24 octets
@@ -71,7 +75,10 @@ inline constexpr std::uint32_t malformed_value = 0xffffffffU;
 [[nodiscard]] inline bool has_frames(std::string_view topic) {
     return topic.ends_with("/tf_static");
 }
-// Of the topics that the days use.
+// Both for the topics that the days use.
+[[nodiscard]] inline bool is_description(std::string_view topic) {
+    return topic == "/map" || topic == "/robot_description" || has_frames(topic);
+}
 [[nodiscard]] inline bool is_command(std::string_view topic) {
     return topic == "/cmd_vel" || topic == "/goal";
 }
@@ -93,8 +100,9 @@ class RosProcess {
     AppReader& subscribe(const std::string& topic, RosQos qos = {});
     void publish(ModelWriter& writer, const RosMessage& message);
     // Removes the node from the graph, disposes its endpoints and says goodbye.
-    void exit();
-    void crash();
+    void exit(std::uint8_t status = 0);
+    // The process ends without a goodbye.
+    void crash(std::uint8_t signal = SIGKILL);
 
     [[nodiscard]] Application& application() const { return application_; }
     // The subscription to ros_discovery_info.

@@ -54,6 +54,7 @@ struct Arguments {
     bool utc{false};
     bool until_reboot{false};
     bool until_launch_ends{false};
+    bool after_crash{false};
     bool each_node{false};
     std::optional<std::chrono::nanoseconds> flush;
     std::optional<std::chrono::nanoseconds> hold;

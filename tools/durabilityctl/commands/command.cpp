@@ -220,7 +220,7 @@ constexpr std::array all_commands{
             "Make a latched topic survive its node and a reboot.",
             1,
             1,
-            "socket until-reboot until-launch-ends flush hold each-node",
+            "socket after-crash until-reboot until-launch-ends flush hold each-node",
             run_keep},
     Command{"Control",
             "forget",

@@ -82,7 +82,9 @@ std::string group_text(std::size_t number, const GroupExplanation& group) {
         text += line(fmt::format("Type: {}", type_text(group)));
         if (topic.keyed) text += line("Key taken from: " + group.key);
     }
-    if (topic.until_launch_ends) {
+    if (topic.availability == Availability::no_readers) {
+        text += line("Stored, and never served");
+    } else if (topic.until_launch_ends) {
         text += line("Served after any end of its publisher, until the launch ends");
     } else if (topic.crash_cover) {
         text += line("Crash cover: served only after a crash of its publisher");

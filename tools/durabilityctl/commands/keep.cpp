@@ -356,7 +356,10 @@ Outcome keep_topic(const Arguments& arguments, const KeepRule& rule) {
     const bool has_rule = is_operators_choice(general) && !rule.is_at(general.where);
     const auto before = read_rule_file(file);
     if (!has_rule) {
-        if (auto written = write_rule_file(file, rule_text(topic, rule.typed, arguments, *rules));
+        const auto status = all_topics(arguments);
+        if (!status) return tl::unexpected(status.error());
+        const auto used = without_unused_defaults(*rules, rows_of(*status, topic));
+        if (auto written = write_rule_file(file, rule_text(topic, rule.typed, arguments, used));
             !written)
             return tl::unexpected(written.error());
         if (auto loaded = reload(arguments, topic); !loaded) {

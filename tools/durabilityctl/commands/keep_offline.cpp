@@ -46,8 +46,9 @@ Status install_rule(const Arguments& arguments, const KeepRule& rule) {
     if (is_operators_choice(general) && !rule.is_at(general.where))
         return confirm_installed_rule(arguments, rule.topic);
     const auto before = read_rule_file(rule.file);
-    Status result =
-        write_rule_file(rule.file, rule_text(rule.topic, rule.typed, arguments, *rules));
+    Status result = write_rule_file(
+        rule.file,
+        rule_text(rule.topic, rule.typed, arguments, without_unused_defaults(*rules, {})));
     if (!result) return result;
     result = confirm_installed_rule(arguments, rule.topic);
     if (!result) put_back(rule.file, before);

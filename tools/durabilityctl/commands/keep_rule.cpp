@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <tuple>
 
@@ -15,6 +16,15 @@ namespace {
 
 bool is_packaged(const RuleForTopic& rule) {
     return rule.where.find("/zz-ros2.yaml:") != std::string::npos;
+}
+
+bool asks_for_cover(const Arguments& arguments) {
+    return arguments.after_crash || arguments.until_launch_ends;
+}
+
+// Whether the rule is one of the packaged ones for descriptions.
+bool covers_description(const RuleForTopic& rule) {
+    return is_packaged(rule) && rule.storage && !rule.local_readers;
 }
 
 // RuleForTopic::options with another hold.
@@ -27,6 +37,7 @@ std::string with_hold(std::string options, Duration hold) {
 // The command without its topic.
 std::string keep_command(const Arguments& arguments) {
     std::string command = arguments.until_reboot ? "keep --until-reboot" : "keep";
+    if (arguments.after_crash) command += " --after-crash";
     if (arguments.until_launch_ends) command += " --until-launch-ends";
     if (arguments.flush) command += " --flush " + format_duration(*arguments.flush);
     if (arguments.each_node) command += " --each-node";
@@ -62,17 +73,27 @@ RuleForTopic general_rule(const std::vector<RuleForTopic>& rules) {
     return rules.empty() || rules.back().is_partial ? RuleForTopic{} : rules.back();
 }
 
+std::vector<RuleForTopic> without_unused_defaults(std::vector<RuleForTopic> rules,
+                                                  std::span<const TopicStatus> rows) {
+    std::erase_if(rules, [&](const RuleForTopic& rule) {
+        return rule.is_partial && is_packaged(rule) &&
+               std::ranges::count(rows, rule.where, &TopicStatus::rule) == 0;
+    });
+    return rules;
+}
+
 bool is_operators_choice(const RuleForTopic& rule) {
     return rule.is_exact && !rule.crash_cover && !is_packaged(rule);
 }
 
 StorageKind storage_of(const Arguments& arguments) {
-    return arguments.until_reboot || arguments.until_launch_ends ? StorageKind::memory
-                                                                 : StorageKind::disk;
+    return arguments.until_reboot || asks_for_cover(arguments) ? StorageKind::memory
+                                                               : StorageKind::disk;
 }
 
 bool lasts_as_asked(const RuleForTopic& rule, const Arguments& arguments) {
-    return arguments.until_launch_ends ? rule.until_launch_ends : !rule.crash_cover;
+    return rule.crash_cover == asks_for_cover(arguments) &&
+           rule.until_launch_ends == arguments.until_launch_ends;
 }
 
 bool has_undo_note(std::string_view rule, const TopicSelector& typed) {
@@ -88,12 +109,11 @@ std::string rule_text(const TopicSelector& topic,
     const std::string command = keep_command(arguments);
     std::string text =
         fmt::format("# Made by `{}`; {}\ntopics:\n", typed.command(command), undo_note(typed));
+    // The packaged rules for single types only choose the readers.
+    const bool is_description = std::ranges::any_of(rules, covers_description);
+    std::erase_if(rules, [](const auto& rule) { return rule.is_partial && is_packaged(rule); });
     if (general_rule(rules).where.empty()) rules.emplace_back();
     for (const RuleForTopic& rule : rules) {
-        // The packaged rules for single types only choose the readers, and a kept topic has all.
-        // The one for commands keeps nothing.
-        if (rule.is_partial && is_packaged(rule) && (!arguments.until_launch_ends || !rule.storage))
-            continue;
         text += fmt::format(
             "  - topic: {}\n"
             "    serve: transient_local\n"
@@ -106,9 +126,17 @@ std::string rule_text(const TopicSelector& topic,
         if (flush.count() > 0 && storage_of(arguments) == StorageKind::disk)
             text += fmt::format("    flush: {}\n", format_duration(flush));
         if (arguments.each_node || rule.each_node) text += "    each_node: true\n";
-        if (!arguments.until_launch_ends) continue;
-        text += "    until: launch_end\n";
-        if (rule.crash_cover && rule.local_readers) text += "    readers: local\n";
+        if (!asks_for_cover(arguments)) continue;
+        const bool is_default = rule.where.empty() || is_packaged(rule);
+        if (arguments.until_launch_ends) {
+            text += "    until: launch_end\n";
+        } else {
+            text +=
+                is_default && is_description ? "    after: possible_crash\n" : "    after: crash\n";
+        }
+        // The daemon cannot see a newer value on another host, and only a description stays true.
+        if (is_default ? !is_description : rule.crash_cover && rule.local_readers)
+            text += "    readers: local\n";
     }
     return text;
 }

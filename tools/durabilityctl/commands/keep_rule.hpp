@@ -5,9 +5,11 @@
 #include "durabilityctl/formats/topic_selector.hpp"
 
 #include "model/shown_topic.hpp"
+#include "model/status.hpp"
 
 #include <filesystem>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -29,6 +31,9 @@ struct KeepRule {
 
 // The rule that decides for a topic whatever its type and partition.
 [[nodiscard]] RuleForTopic general_rule(const std::vector<RuleForTopic>& rules);
+// Leaves out the packaged rules for single types that decide for none of the topic's `rows`.
+[[nodiscard]] std::vector<RuleForTopic> without_unused_defaults(std::vector<RuleForTopic> rules,
+                                                                std::span<const TopicStatus> rows);
 // Whether the operator wrote a rule for this topic alone, which `keep` must not override. Crash
 // cover and the packaged exclusions are defaults, also where they have a topic's exact name.
 [[nodiscard]] bool is_operators_choice(const RuleForTopic& rule);
@@ -38,7 +43,7 @@ struct KeepRule {
 // Whether the text of a rule file says that `keep` has written it for `typed`.
 [[nodiscard]] bool has_undo_note(std::string_view rule, const TopicSelector& typed);
 // The rules that decide for the topic now, with another storage and duration. `typed` is the
-// topic of the command.
+// topic of the command, and `rules` is a result of without_unused_defaults().
 [[nodiscard]] std::string rule_text(const TopicSelector& topic,
                                     const TopicSelector& typed,
                                     const Arguments& arguments,

@@ -218,6 +218,8 @@ constexpr auto all_options = std::to_array<CommandOption>({
     {"format", "KIND", "openmetrics (default) or prometheus", read_format_option},
     {"wide", "", "show all details, in long lines", turn_on<&Arguments::wide>},
     {"utc", "", "print times in UTC", turn_on<&Arguments::utc>},
+    {"after-crash", "", "give the topic crash cover: serve it only after a crash",
+     turn_on<&Arguments::after_crash>},
     {"until-reboot", "", "keep the topic in memory, so it does not survive a reboot",
      turn_on<&Arguments::until_reboot>},
     {"until-launch-ends", "", "serve the topic only while its node's launch runs",
@@ -256,6 +258,9 @@ Result<std::uint64_t> parse_version_number(const std::string& text) {
 Status check_combinations(const Arguments& arguments) {
     if (arguments.until_reboot && arguments.until_launch_ends)
         return bad_option("give either --until-reboot or --until-launch-ends");
+    if (arguments.after_crash &&
+        (arguments.until_reboot || arguments.until_launch_ends || arguments.flush))
+        return bad_option("--after-crash goes with neither --until-... nor --flush");
     if (arguments.flush && (arguments.until_reboot || arguments.until_launch_ends))
         return bad_option("--flush is for a topic on disk, and --until-... keeps it in memory");
     if (arguments.hold && arguments.until_reboot)

@@ -1,6 +1,7 @@
 #include "durabilityctl/transfer/export_map.hpp"
 
 #include "durabilityctl/formats/output.hpp"
+#include "durabilityctl/transfer/last_pose.hpp"
 #include "durabilityctl/transfer/topic_choice.hpp"
 #include "durabilityctl/views/overview.hpp"
 #include "state/map/nav2_map.hpp"
@@ -22,6 +23,8 @@ struct NewestGrid {
     Buffer message;
     Arrival arrival{0};
     bool is_protected{false};
+    GuidPrefix publisher{};
+    WallTime received{};
 };
 
 Result<NewestGrid> newest_grid(const state::TopicState& topic) {
@@ -32,7 +35,9 @@ Result<NewestGrid> newest_grid(const state::TopicState& topic) {
             if (one.group.key.type == wire::occupancy_grid_type && sample.arrival > grid.arrival)
                 grid = {{sample.payload.begin(), sample.payload.end()},
                         sample.arrival,
-                        !one.group.key.protection.is_off()};
+                        !one.group.key.protection.is_off(),
+                        one.writer.guid.prefix,
+                        sample.received};
             return true;
         });
     if (!walked) return tl::unexpected(walked.error());
@@ -123,6 +128,8 @@ Outcome export_map(const state::TopicState& topic, const Arguments& arguments) {
                            yaml_path,
                            image_path,
                            shades_text(*map, kind)));
+    if (const auto decoded = wire::decode_occupancy_grid(grid->message))
+        print_last_pose(topic, {grid->publisher, grid->received, decoded->frame});
     return 0;
 }
 

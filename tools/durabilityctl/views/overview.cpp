@@ -42,7 +42,8 @@ bool is_released_by_keep(const TopicStatus& topic) {
 bool is_unusable(Availability availability) {
     return availability == Availability::expired ||
            availability == Availability::clock_unverified ||
-           availability == Availability::observed || availability == Availability::out_of_reach;
+           availability == Availability::observed || availability == Availability::out_of_reach ||
+           availability == Availability::no_readers;
 }
 
 TopicLine line_of(const TopicStatus& topic, std::uint32_t domain, std::string name) {
@@ -66,6 +67,7 @@ TopicLine line_of(const TopicStatus& topic, std::uint32_t domain, std::string na
     line.why_withheld = withholding_reason(topic);
     line.is_released_by_keep = is_released_by_keep(topic);
     line.keep_command = keep_suggestion(topic.topic, topic.type);
+    line.is_uncovered = !is_kept && topic.cure.find("keep --after-crash") != std::string::npos;
     return line;
 }
 

@@ -84,7 +84,7 @@ class RescueFinder {
         const bool has_crashed = writer.owner.end == "crash" || writer.owner.end == "lost";
         // A log or a table of plain DDS outlives its writers as a matter of course.
         const bool stands_in =
-            writer.is_served && (has_crashed || topic.until_launch_ends) &&
+            writer.is_served && (has_crashed || topic.crash_cover) &&
             (topic.crash_cover || (topic.publishers == 0 && ros_topic_of_dds(topic.topic)));
         const bool is_last_map =
             !keep.empty() && survival_of(topic) != Survival::nothing && is_last(writer);

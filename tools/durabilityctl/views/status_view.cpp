@@ -5,6 +5,7 @@
 #include "durabilityctl/views/terminal.hpp"
 #include "durabilityctl/views/wear.hpp"
 
+#include "base/advice.hpp"
 #include "base/text.hpp"
 
 #include <fmt/format.h>
@@ -192,6 +193,12 @@ std::string overview_text(const Overview& overview) {
         text += fmt::format("  and {} more\n", overview.concerns.size() - shown);
     if (!overview.topics.empty()) text += "\n" + topics_text(overview.topics);
     text += withheld_text(overview.topics);
+    if (std::ranges::any_of(overview.topics, &TopicLine::is_uncovered)) {
+        text +=
+            "\n" + wrapped(format_advice(
+                       "By default only descriptions are covered, such as maps. If another "
+                       "topic's old value is safe: sudo durabilityctl keep --after-crash TOPIC"));
+    }
     if (!overview.notes.empty()) text += "\n";
     for (const std::string& note : overview.notes)
         text += wrapped(note);

@@ -35,6 +35,10 @@ void Attendance::learn(const ServiceStatus& status,
             visit.kept = writer.retained_samples;
             visit.owner.end = writer.owner.end;
             visit.owner.ended = writer.owner.ended;
+            visit.owner.end_time = writer.owner.end_time;
+            visit.owner.exit_status = writer.owner.exit_status;
+            visit.owner.signal = writer.owner.signal;
+            visit.owner.is_status_unknown = writer.owner.is_status_unknown;
             if (!visit.until && !since_) visit.until = retired_at(writer.guid, events);
         }
         for (const ReaderStatus& reader : domain.readers) {
