@@ -59,7 +59,8 @@ sub:   --expect N (valid samples, per reader)  --settle S  --stay
        --latencies (a line for each sample, with the time since its source timestamp)
        --lazy (takes nothing before it is told to exit)
        --probes (prints PROBED for a probe, and does not count it)
-       --announced-depth (Cyclone DDS: KEEP_LAST with the sum of the depths that writers announce)
+       --announced-depth (Cyclone DDS: KEEP_LAST with the sum of the depths that writers announce;
+       with --node NAME as that ROS 2 node)
        --report states (at the end a line for each instance)
        --expect-states "1=ALIVE:7 2=DISPOSED" (every instance, its state, the number of its last
        sample where it matters; done once they are so, with no reader short of --expect either)
@@ -268,13 +269,13 @@ void add_common(std::map<std::string_view, Setter>& table) {
     table["--participant-lease"] = [](auto& o, auto k, auto v) {
         o.participant_lease = milliseconds(k, v);
     };
+    table["--node"] = [](auto& o, auto, auto v) { o.node = v; };
     table["--address"] = [](auto& o, auto, auto v) { o.address = v; };
     table["--seed"] = [](auto& o, auto k, auto v) { o.seed = number<std::uint64_t>(k, v); };
     table["--timeout"] = [](auto& o, auto k, auto v) { o.timeout = seconds(k, v); };
 }
 
 void add_publisher(std::map<std::string_view, Setter>& table) {
-    table["--node"] = [](auto& o, auto, auto v) { o.node = v; };
     table["--late-node"] = [](auto& o, auto, auto v) {
         o.node = v;
         o.is_node_late = true;

@@ -42,14 +42,15 @@ TEST_CASE("a PERSISTENT writer on a ROS 2 name survives a reboot under the packa
                                                       "1",
                                                       "--wait-matched",
                                                       "1"});
-            site.robot.await_output({"topics", topic, "--json"}, "\"retained_samples\":1");
+            site.robot.await_output({"explain", topic}, "1 sample kept (disk)");
             meet(*writer, Fate::killed);
         }
         site.robot.reboot();
         for (const std::string& topic : topics) {
-            site.robot.await_output({"topics", topic, "--json"}, "\"retained_samples\":1");
-            const std::string row = ask_daemon(site.robot.world(), {"topics", topic});
-            expect(row.find("local_readers") == std::string::npos, "all hosts are served: " + row);
+            site.robot.await_output({"explain", topic}, "1 sample kept (disk)");
+            const std::string row = ask_daemon(site.robot.world(), {"explain", topic});
+            expect(row.find("Only readers on") == std::string::npos,
+                   "all hosts are served: " + row);
         }
     });
 }
@@ -83,7 +84,7 @@ TEST_CASE("a subscriber that has its value sees its publisher's crash", "[cover]
         watch(1s);
         server.end(Fate::killed);
         expect_late_subscribers(site.robot, {{"/map", {"floor"}}});
-        await([&] { return watchdog.alive_count("/map") == 0; }, "no publisher is left");
+        await([&] { return watchdog.publishers("/map") == 0; }, "no publisher is left");
         watchdog.expect_received("/map", {"floor"});
     });
 }

@@ -155,16 +155,16 @@ TEST_CASE("a subscriber sees the daemon's publisher only while that has a value"
         Node early(site.robot, vendor, "early");
         site.robot.await_output({"explain", "/mode"}, early.subscribe("/mode"));
         watch(1s);
-        expect(early.alive_count("/mode") == 0, "no publisher after a clean exit");
+        expect(early.publishers("/mode") == 0, "no publisher after a clean exit");
         Node sibling(site.robot, vendor, "sibling");
         latch_and_end(
             site.robot, {site.robot, vendor, "panel", {}, &sibling}, "/mode", "auto", Fate::killed);
         Node late(site.robot, vendor, "late");
         late.subscribe("/mode");
         late.await_value("/mode", "auto");
-        await([&] { return late.alive_count("/mode") == 1; }, "the daemon is the publisher");
+        await([&] { return late.publishers("/mode") == 1; }, "the daemon is the publisher");
         sibling.end(Fate::ended);
-        await([&] { return late.alive_count("/mode") == 0; }, "no publisher after the launch");
+        await([&] { return late.publishers("/mode") == 0; }, "no publisher after the launch");
         late.expect_received("/mode", {"auto"});
     });
 }

@@ -101,6 +101,10 @@ int Node::matched(const std::string& topic) {
     return std::stoi(ask("matched " + topic));
 }
 
+int Node::publishers(const std::string& topic) {
+    return std::stoi(ask("publishers " + topic));
+}
+
 int Node::alive_count(const std::string& topic) {
     return std::stoi(ask("alive " + topic));
 }

@@ -39,6 +39,7 @@ class Node {
     void reach(const Node& subscriber, const std::string& topic);
 
     int matched(const std::string& topic);
+    int publishers(const std::string& topic);
     int alive_count(const std::string& topic);
     // Waits until at least `readers` are matched, and all have acknowledged everything.
     void await_acknowledged(const std::string& topic, int readers = 1);

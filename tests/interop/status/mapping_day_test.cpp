@@ -50,6 +50,8 @@ void map_save_and_crash(const Console& console, Vendor vendor) {
     console.await_text("durabilityctl explain /map", "Members: /slam_toolbox");
     saver.expect_received("/map", {"80"});
     saver.end(Fate::ended);
+    // Until its lease ends, the killed bag player may have a newer map.
+    watch(node_lease + 2s);
     publish_map(console, slam, "120");
     slam.expect_received("/tf_static", {});
     slam.end(Fate::killed);

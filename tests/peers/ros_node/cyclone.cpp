@@ -146,6 +146,9 @@ class CycloneSubscription final : public Subscription {
         need(dds_get_liveliness_changed_status(reader_, &status), "get liveliness");
         return status.alive_count;
     }
+    [[nodiscard]] std::int64_t publishers() const override {
+        return need(dds_get_matched_publications(reader_, nullptr, 0), "get matches");
+    }
 
   private:
     static void take_all(dds_entity_t reader, void* callback) {

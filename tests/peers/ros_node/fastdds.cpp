@@ -4,6 +4,7 @@
 #include "options.hpp"
 #include "output.hpp"
 #include <fastdds/dds/core/status/PublicationMatchedStatus.hpp>
+#include <fastdds/dds/core/status/SubscriptionMatchedStatus.hpp>
 #include <fastdds/dds/domain/DomainParticipant.hpp>
 #include <fastdds/dds/domain/DomainParticipantFactory.hpp>
 #include <fastdds/dds/publisher/DataWriter.hpp>
@@ -186,6 +187,11 @@ class FastSubscription final : public Subscription {
         dds::LivelinessChangedStatus status;
         reader_->get_liveliness_changed_status(status);
         return status.alive_count;
+    }
+    [[nodiscard]] std::int64_t publishers() const override {
+        dds::SubscriptionMatchedStatus status;
+        reader_->get_subscription_matched_status(status);
+        return status.current_count;
     }
 
   private:

@@ -14,6 +14,7 @@
 //   matched TOPIC            the publisher's number of subscriptions
 //   acknowledged TOPIC       1 when all of them have acknowledged everything, else 0
 //   alive TOPIC              the subscription's alive_count
+//   publishers TOPIC         the subscription's number of publishers
 //   withdraw TOPIC           deletes the publisher
 //   exit [STATUS]            a clean shutdown, as at the end of stdin; not answered
 //   raise SIGNAL             not answered
@@ -153,6 +154,7 @@ class Node {
         }
         if (verb == "matched") return std::to_string(publishers_.at(topic)->matched());
         if (verb == "acknowledged") return publishers_.at(topic)->is_acknowledged() ? "1" : "0";
+        if (verb == "publishers") return std::to_string(subscriptions_.at(topic)->publishers());
         if (verb == "alive") return std::to_string(subscriptions_.at(topic)->alive_count());
         fail(exit_usage, "unknown command " + verb);
     }

@@ -65,6 +65,7 @@ class Publisher : public Entity {
 class Subscription : public Entity {
   public:
     [[nodiscard]] virtual std::int64_t alive_count() const = 0;
+    [[nodiscard]] virtual std::int64_t publishers() const = 0;
 };
 
 // A participant of domain 0, which must outlive its endpoints.
