@@ -67,6 +67,20 @@ std::string undo_note(const TopicSelector& typed) {
     return fmt::format("`{}` removes it.", typed.command("forget"));
 }
 
+// The lines that give a topic crash cover in place of `rule`.
+std::string cover_options(const RuleForTopic& rule,
+                          const Arguments& arguments,
+                          bool is_description) {
+    const bool is_default = rule.where.empty() || is_packaged(rule);
+    std::string text =
+        is_default && is_description ? "    after: possible_crash\n" : "    after: crash\n";
+    if (arguments.until_launch_ends) text = "    until: launch_end\n";
+    // The daemon cannot see a newer value on another host, and only a description stays true.
+    if (is_default ? !is_description : rule.crash_cover && rule.local_readers)
+        text += "    readers: local\n";
+    return text;
+}
+
 }  // namespace
 
 RuleForTopic general_rule(const std::vector<RuleForTopic>& rules) {
@@ -126,17 +140,7 @@ std::string rule_text(const TopicSelector& topic,
         if (flush.count() > 0 && storage_of(arguments) == StorageKind::disk)
             text += fmt::format("    flush: {}\n", format_duration(flush));
         if (arguments.each_node || rule.each_node) text += "    each_node: true\n";
-        if (!asks_for_cover(arguments)) continue;
-        const bool is_default = rule.where.empty() || is_packaged(rule);
-        if (arguments.until_launch_ends) {
-            text += "    until: launch_end\n";
-        } else {
-            text +=
-                is_default && is_description ? "    after: possible_crash\n" : "    after: crash\n";
-        }
-        // The daemon cannot see a newer value on another host, and only a description stays true.
-        if (is_default ? !is_description : rule.crash_cover && rule.local_readers)
-            text += "    readers: local\n";
+        if (asks_for_cover(arguments)) text += cover_options(rule, arguments, is_description);
     }
     return text;
 }
