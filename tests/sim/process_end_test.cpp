@@ -59,9 +59,26 @@ TEST_CASE_METHOD(CoveredRobot,
 TEST_CASE_METHOD(CoveredRobot, "a failed program's cover ends with its companions", "[launch]") {
     start_daemon();
     RosProcess driver = latch("driver", "/tf_static", {1, {"lidar"}});
-    latch("mapper", "/map", {2}).exit(1);
+    RosProcess mapper = start("mapper");
+    ModelWriter& map = mapper.advertise("/map");
+    world.run(1s);
+    mapper.publish(map, {2});
+    world.run(GENERATE(0ms, 100ms));
+    mapper.exit(1);
     CHECK(echo("/map") == "2");
     driver.exit();
+    CHECK(echo("/map").empty());
+}
+
+TEST_CASE_METHOD(CoveredRobot,
+                 "a failed node's cover ends with the last process of its launch",
+                 "[launch]") {
+    start_daemon();
+    RosProcess planner = start("planner", 1);
+    latch("mapper", "/map", {1}, 1).exit(1);
+    world.run(1min);
+    CHECK(echo("/map") == "1");
+    GENERATE(false, true) ? planner.crash() : planner.exit();
     CHECK(echo("/map").empty());
 }
 

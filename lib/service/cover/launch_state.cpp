@@ -41,6 +41,10 @@ MonoTime last_heard_of(const LocalParticipants& all, const std::set<GuidPrefix>&
     return heard;
 }
 
+bool has_left_early(const LaunchMember& member, MonoTime end_of_launch) {
+    return member.has_said_goodbye && is_long_before(member.last_heard, end_of_launch);
+}
+
 }  // namespace
 
 std::vector<GuidPrefix> note_companion_end(
@@ -69,11 +73,22 @@ bool has_several_processes(const LocalParticipants& all, const std::set<GuidPref
     const LaunchMember* first = nullptr;
     for (const GuidPrefix& prefix : launch) {
         const LaunchMember& member = all.at(prefix);
-        if (member.has_said_goodbye && is_long_before(member.last_heard, end)) continue;
+        if (has_left_early(member, end)) continue;
         if (first == nullptr) first = &member;
         if (member.process != first->process) return true;
     }
     return false;
+}
+
+std::vector<GuidPrefix> outlived_members(const LocalParticipants& all,
+                                         const std::set<GuidPrefix>& launch) {
+    const MonoTime end = last_heard_of(all, launch);
+    std::vector<GuidPrefix> outlived;
+    for (const GuidPrefix& prefix : launch) {
+        if (!all.at(prefix).is_gone) return {};
+        if (has_left_early(all.at(prefix), end)) outlived.push_back(prefix);
+    }
+    return outlived;
 }
 
 LaunchState state_of_launch(const LocalParticipants& all, const std::set<GuidPrefix>& launch) {

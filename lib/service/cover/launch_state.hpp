@@ -46,6 +46,10 @@ struct LaunchState {
 // cleanly long before the end of another.
 [[nodiscard]] bool has_several_processes(const LocalParticipants& all,
                                          const std::set<GuidPrefix>& launch);
+// Once all members have gone: those that had shut down long before. Their cover has ended with the
+// launch, although the last process counts as one that ran alone.
+[[nodiscard]] std::vector<GuidPrefix> outlived_members(const LocalParticipants& all,
+                                                       const std::set<GuidPrefix>& launch);
 [[nodiscard]] LaunchState state_of_launch(const LocalParticipants& all,
                                           const std::set<GuidPrefix>& launch);
 

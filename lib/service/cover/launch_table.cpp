@@ -173,8 +173,7 @@ void LaunchTable::admit(const discovery::RemoteParticipant& remote, Now now) {
     save(prefix);
     companions_until_ = newcomers_[prefix] = after(now.mono, Timing::unreachable);
     next_round_ = now.mono;
-    for (const Guid& source : parts_.sources.sources_of(prefix))
-        on_publishers_changed(parts_.sources.life_of(source).topic, now.mono);
+    note_covered(prefix, now.mono);
 }
 
 void LaunchTable::on_gone(const GuidPrefix& participant, MonoTime last_heard, MonoTime now) {
@@ -351,12 +350,17 @@ void LaunchTable::on_publishers_changed(const std::string& topic, MonoTime now) 
         note_covered(*group, now);
 }
 
+void LaunchTable::note_covered(const GuidPrefix& participant, MonoTime now) {
+    for (const Guid& source : parts_.sources.sources_of(participant))
+        on_publishers_changed(parts_.sources.life_of(source).topic, now);
+}
+
 void LaunchTable::note_covered(const ServedGroup& group, MonoTime now) {
     if (!group.policy.is_cover()) return;
-    for (const auto& [guid, writer] : group.writers) {
+    for (const Guid& guid : group.authors) {
         const auto found = members_.find(guid.prefix);
         if (found == members_.end() || found->second.covered_since != MonoTime::max() ||
-            !group.authors.contains(writer.source))
+            (found->second.is_gone && std::ranges::count(lost_, guid.prefix) == 0))
             continue;
         found->second.covered_since = next_round_ = now;
         companions_until_ = after(now, Timing::unreachable);
@@ -633,12 +637,19 @@ void LaunchTable::tick(Now now) {
     if (now.mono >= next_round_) probe_round(now.mono);
     if (std::erase_if(shutdowns_over_, [&](MonoTime due) { return due <= now.mono; }) > 0)
         probe_survivors();
+    // A node can publish and fail within one turn.
+    for (const GuidPrefix& participant : lost_)
+        note_covered(participant, now.mono);
     // After the events of the turn, because a goodbye can be read after the closed port.
     for (const GuidPrefix& participant : std::exchange(lost_, {})) {
         for (const GuidPrefix& program : note_companion_end(
                  members_, participant, std::bind_front(&LaunchTable::ran_until, this)))
             save(program);
         note_process_end(participant);
+        if (const Launch* launch = launch_of(participant)) {
+            for (const GuidPrefix& member : outlived_members(members_, launch->members))
+                parts_.cover_ends.on_launch_ended(member);
+        }
     }
     for (const GuidPrefix& participant : processes_.tick(now.mono))
         note_process_end(participant);

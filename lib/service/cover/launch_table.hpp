@@ -102,6 +102,7 @@ class LaunchTable {
     [[nodiscard]] std::vector<GuidPrefix> link_launcher(const GuidPrefix& newcomer);
     [[nodiscard]] bool may_have_launched(const GuidPrefix& launcher, const Member& child) const;
     void adopt(const GuidPrefix& launcher, const GuidPrefix& child);
+    void note_covered(const GuidPrefix& participant, MonoTime now);
     void note_covered(const ServedGroup& group, MonoTime now);
     // Sets LaunchMember::has_companions. Returns the participants whose answers are still needed.
     std::set<GuidPrefix> find_companions();

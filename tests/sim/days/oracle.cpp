@@ -347,6 +347,19 @@ class DayRules {
         });
     }
 
+    // Whether `received[index]` came in one message with a later transform of such a publisher.
+    [[nodiscard]] static bool is_joined(const EndpointLife& publisher,
+                                        std::span<const Reception> received,
+                                        std::size_t index) {
+        const Reception& extra = received[index];
+        return publisher.node.vendor == vendor::eprosima && !extra.message.frames.empty() &&
+               std::ranges::any_of(received, [&](const Reception& other) {
+                   return other.daemon == extra.daemon && other.at == extra.at &&
+                          other.message.value > extra.message.value &&
+                          std::ranges::count(publisher.messages, other.message.value) > 0;
+               });
+    }
+
     [[nodiscard]] bool can_learn_status(const EndpointLife& publisher) const {
         return plan_.kernel == World::Kernel::tells_status && plan_.reveals_process_groups &&
                !publisher.node.placement.is_in_container;
@@ -643,7 +656,8 @@ class DayRules {
                     !met_unobserved(subscriber, publisher) &&
                     !met_after_unseen_outage(subscriber, publisher) &&
                     !is_unclassified(subscriber, publisher.life.to) &&
-                    !is_recalled(received[other]) && !is_unacknowledged(received[other]))
+                    !is_joined(publisher, received, index) && !is_recalled(received[other]) &&
+                    !is_unacknowledged(received[other]))
                     return Fault::duplicate;
                 fault = Fault::resent;
             }
