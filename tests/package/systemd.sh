@@ -200,7 +200,8 @@ END
     as_root systemctl stop cyclone
     robot "peer_cyclone sub $node_options --topic rt/cyclone/enable --expect 1 --timeout 2" </dev/null >"$logs/subscriber" 2>&1 || true
     ! grep -q SAMPLE "$logs/subscriber" || fail "another unit keeps a stopped unit's command covered"
-    await explains /cyclone/enable 'its launch has ended'
+    # The reason depends on which of the killed processes ends first.
+    explains /cyclone/enable 'its publisher was stopped' || await explains /cyclone/enable 'its launch has ended'
     as_root kill -KILL "$(cat "$home/fastdds_map.pid")"
     late_subscribers /fastdds/map
     # The sandbox lets the daemon read the exit status of another user's process.
