@@ -3,8 +3,9 @@
 #include "base/text.hpp"
 #include "model/process_end.hpp"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
+
+#include <ctime>
 
 namespace durability {
 
@@ -67,7 +68,10 @@ std::string describe_end(const EndpointOwner& owner) {
     const std::string failed = fmt::format("failed with status {}", *owner.exit_status);
     if (age.empty()) return failed;
     const std::time_t seconds = owner.end_time / std::chrono::seconds{1};
-    return fmt::format("{} at {:%H:%M} ({})", failed, fmt::localtime(seconds), age.substr(1));
+    std::tm local{};
+    ::localtime_r(&seconds, &local);
+    return fmt::format(
+        "{} at {:02}:{:02} ({})", failed, local.tm_hour, local.tm_min, age.substr(1));
 }
 
 namespace {

@@ -80,15 +80,15 @@ bool has_several_processes(const LocalParticipants& all, const std::set<GuidPref
     return false;
 }
 
-std::vector<GuidPrefix> outlived_members(const LocalParticipants& all,
-                                         const std::set<GuidPrefix>& launch) {
+std::vector<GuidPrefix> early_leavers(const LocalParticipants& all,
+                                      const std::set<GuidPrefix>& launch) {
     const MonoTime end = last_heard_of(all, launch);
-    std::vector<GuidPrefix> outlived;
+    std::vector<GuidPrefix> leavers;
     for (const GuidPrefix& prefix : launch) {
         if (!all.at(prefix).is_gone) return {};
-        if (has_left_early(all.at(prefix), end)) outlived.push_back(prefix);
+        if (has_left_early(all.at(prefix), end)) leavers.push_back(prefix);
     }
-    return outlived;
+    return leavers;
 }
 
 LaunchState state_of_launch(const LocalParticipants& all, const std::set<GuidPrefix>& launch) {

@@ -48,8 +48,8 @@ struct LaunchState {
                                          const std::set<GuidPrefix>& launch);
 // Once all members have gone: those that had shut down long before. Their cover has ended with the
 // launch, although the last process counts as one that ran alone.
-[[nodiscard]] std::vector<GuidPrefix> outlived_members(const LocalParticipants& all,
-                                                       const std::set<GuidPrefix>& launch);
+[[nodiscard]] std::vector<GuidPrefix> early_leavers(const LocalParticipants& all,
+                                                    const std::set<GuidPrefix>& launch);
 [[nodiscard]] LaunchState state_of_launch(const LocalParticipants& all,
                                           const std::set<GuidPrefix>& launch);
 

@@ -647,7 +647,7 @@ void LaunchTable::tick(Now now) {
             save(program);
         note_process_end(participant);
         if (const Launch* launch = launch_of(participant)) {
-            for (const GuidPrefix& member : outlived_members(members_, launch->members))
+            for (const GuidPrefix& member : early_leavers(members_, launch->members))
                 parts_.cover_ends.on_launch_ended(member);
         }
     }
