@@ -3,12 +3,12 @@
 #include "model/ros_names.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "support/cover_all.hpp"
+#include "support/file_content.hpp"
 #include "support/places.hpp"
 
 #include <catch2/catch.hpp>
 
 #include <cstdlib>
-#include <fstream>
 #include <sstream>
 
 namespace packaged_rules_test {
@@ -18,17 +18,10 @@ using namespace durability::service;
 
 namespace {
 
-std::string text_of(const std::string& path) {
-    std::ifstream file(path);
-    REQUIRE(file.is_open());
-    std::ostringstream text;
-    text << file.rdbuf();
-    return text.str();
-}
-
 const std::vector<TopicRule>& packaged() {
     static const std::vector<TopicRule> rules =
-        config::load_text("zz-ros2.yaml", text_of(test::source_path("config/conf.d/zz-ros2.yaml")))
+        config::load_text("zz-ros2.yaml",
+                          test::content_of(test::source_path("config/conf.d/zz-ros2.yaml")))
             .value()
             .config.topics;
     return rules;
@@ -107,7 +100,7 @@ TEST_CASE("the packaged rules serve descriptions, store the pose, and ignore the
 TEST_CASE("the packaged rules serve no status or command of a table of real topics", "[.table]") {
     const char* const path = std::getenv("DURABILITYD_TOPIC_TABLE");
     REQUIRE(path != nullptr);
-    std::istringstream lines(text_of(path));
+    std::istringstream lines(test::content_of(path));
     std::map<std::string, int> all;
     std::map<std::string, int> served;
     for (std::string line; std::getline(lines, line);) {
@@ -128,7 +121,7 @@ TEST_CASE("the packaged rules serve no status or command of a table of real topi
 }
 
 TEST_CASE("the changelog has the rule that the tests use to cover every topic", "[docs]") {
-    CHECK_THAT(text_of(test::source_path("CHANGELOG.md")),
+    CHECK_THAT(test::content_of(test::source_path("CHANGELOG.md")),
                Catch::Contains(std::string(test::rule_that_covers_all)));
 }
 

@@ -30,6 +30,7 @@ TEST_CASE("the daemon subscribes to a latched state only after keep --after-cras
 TEST_CASE("a PERSISTENT writer on a ROS 2 name survives a reboot under the packaged rules",
           "[cover]") {
     run_once([](Site& site) {
+        site.robot.use_only_packaged_rules();
         site.robot.start_daemon();
         const Words topics{"rt/calibration", "rt/map", "rt/goal", "rt/local_costmap/table"};
         for (const std::string& topic : topics) {
@@ -57,6 +58,7 @@ TEST_CASE("a PERSISTENT writer on a ROS 2 name survives a reboot under the packa
 
 TEST_CASE("a dead node's map waits for as long as an empty map server lives", "[cover]") {
     for_each_vendor([](Site& site, Vendor vendor) {
+        site.robot.use_only_packaged_rules();
         site.robot.start_daemon();
         latch_and_end(site.robot, {site.robot, vendor, "slam"}, "/map", "old", Fate::killed);
         Node server(site.robot, vendor, "map_server");
@@ -75,6 +77,7 @@ TEST_CASE("a dead node's map waits for as long as an empty map server lives", "[
 
 TEST_CASE("a subscriber that has its value sees its publisher's crash", "[cover]") {
     for_each_vendor([](Site& site, Vendor vendor) {
+        site.robot.use_only_packaged_rules();
         site.robot.start_daemon();
         Node server(site.robot, vendor, "map_server");
         latch_named(site.robot, server, "/map", "floor");
@@ -90,6 +93,7 @@ TEST_CASE("a subscriber that has its value sees its publisher's crash", "[cover]
 }
 
 void correct_swapped_transform(Site& site, Vendor vendor, std::string_view rules) {
+    site.robot.use_only_packaged_rules();
     site.robot.start_daemon(rules);
     Node swapped(site.robot, vendor, "static_transform_publisher_a");
     swapped.latch("/tf_static", "laser>base_link=1 laser>lens=3");
@@ -115,6 +119,7 @@ TEST_CASE("no ended transform closes a loop", "[cover]") {
 TEST_CASE("each transform of a bridge on Fast DDS 2 survives", "[cover]") {
     const std::string_view rules = GENERATE(std::string_view(), requested);
     run_once([&](Site& site) {
+        site.robot.use_only_packaged_rules();
         site.robot.start_daemon(rules);
         Node bridge(site.robot, Vendor::fastdds, "bridge");
         bridge.latch("/tf_static", "lidar=1", "depth=0");
@@ -133,6 +138,7 @@ TEST_CASE("each transform of a bridge on Fast DDS 2 survives", "[cover]") {
 
 TEST_CASE("a map's metadata ends with the map", "[cover]") {
     for_each_vendor([](Site& site, Vendor vendor) {
+        site.robot.use_only_packaged_rules();
         site.robot.start_daemon();
         Node slam(site.robot, vendor, "slam");
         latch_named(site.robot, slam, "/map_metadata", "old");
@@ -148,6 +154,7 @@ TEST_CASE("a map's metadata ends with the map", "[cover]") {
 
 TEST_CASE("nodes in a partition are covered", "[cover]") {
     for_each_vendor([](Site& site, Vendor vendor) {
+        site.robot.use_only_packaged_rules();
         site.robot.start_daemon();
         const Node outside(site.robot, vendor, "outside");
         latch_and_end(
@@ -162,6 +169,7 @@ TEST_CASE("nodes in a partition are covered", "[cover]") {
 // map_saver_cli gives up after 2 s.
 TEST_CASE("a killed process on a laptop does not delay its next subscriber", "[cover]") {
     for_each_vendor([](Site& site, Vendor vendor) {
+        site.robot.use_only_packaged_rules();
         site.robot.start_daemon();
         latch_and_end(site.robot, {site.robot, vendor, "slam"}, "/map", "floor", Fate::killed);
         Node rviz(site.remote, vendor, "rviz");
@@ -185,6 +193,7 @@ TEST_CASE("the pose is stored for the export of the map, and never served", "[co
     for_each_vendor([](Site& site, Vendor vendor) {
         const std::string file = site.robot.world().directory() / "rescued";
         const Words export_map{"export", "--force", "--map", file};
+        site.robot.use_only_packaged_rules();
         site.robot.start_daemon();
         Node slam(site.robot, vendor, "slam");
         slam.latch("/map", "20", "grid");

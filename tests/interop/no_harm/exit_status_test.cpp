@@ -27,6 +27,7 @@ bool has_exit_status() {
 TEST_CASE("a node that shuts DDS down and exits with an error is covered", "[launch]") {
     if (!has_exit_status()) return test::skip_test("the exit status needs Linux 6.15");
     for_each_vendor([](Site& site, Vendor vendor) {
+        site.robot.use_only_packaged_rules();
         site.robot.start_daemon("", "diagnostics: true\n");
         Node monitor(site.remote, vendor, "monitor");
         monitor.subscribe("/diagnostics", "volatile depth=10");
@@ -53,6 +54,7 @@ TEST_CASE("a node that shuts DDS down and exits with an error is covered", "[lau
 TEST_CASE("a node that a stop signal has killed is not covered", "[launch]") {
     if (!has_exit_status()) return test::skip_test("the exit status needs Linux 6.15");
     for_each_vendor([](Site& site, Vendor vendor) {
+        site.robot.use_only_packaged_rules();
         site.robot.start_daemon();
         std::map<std::string, Words> nothing;
         for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGPIPE}) {
@@ -72,6 +74,7 @@ TEST_CASE("a launch that is stopped leaves nothing, although one node exits with
     const bool is_old_kernel = GENERATE(false, true);
     for_each_vendor([&](Site& site, Vendor vendor) {
         if (is_old_kernel) site.robot.hide_exit_status();
+        site.robot.use_only_packaged_rules();
         site.robot.start_daemon();
         Node driver(site.robot, vendor, "driver");
         Node script(site.robot, vendor, "script", {}, &driver);
@@ -87,6 +90,7 @@ TEST_CASE("a launcher that goes first means a stop, and one that follows a crash
     const bool is_old_kernel = GENERATE(false, true);
     for_each_vendor([&](Site& site, Vendor vendor) {
         if (is_old_kernel) site.robot.hide_exit_status();
+        site.robot.use_only_packaged_rules();
         site.robot.start_daemon();
         Node stopped(site.robot, vendor, "state_publisher", {"launcher"});
         latch_named(site.robot, stopped, "/robot_description", "old");
@@ -127,6 +131,7 @@ TEST_CASE("SLAM is covered when it crashes soon after a child has saved its map"
     const auto [child, pause] =
         GENERATE(table<std::string, std::chrono::seconds>({{"map_saver", 0s}, {"helper", 7s}}));
     for_each_vendor([child = child, pause = pause](Site& site, Vendor vendor) {
+        site.robot.use_only_packaged_rules();
         site.robot.start_daemon();
         Node slam(site.robot, vendor, "slam");
         latch_named(site.robot, slam, "/map", "floor");
