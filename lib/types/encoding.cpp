@@ -25,7 +25,8 @@ std::optional<Encoding> decode_encoding(ByteView payload) {
     encoding.version = *representation == 2 ? CdrVersion::xcdr2 : CdrVersion::xcdr1;
     encoding.order = header->order();
     encoding.extensibility = extensibility_of(header->kind);
-    encoding.padding = header->options & 3U;
+    // Padding fills up to a multiple of four. OpenDDS also declares padding that it does not send.
+    encoding.padding = payload.size() % 4 == 0 ? header->options & 3U : 0;
     encoding.body = payload.subspan(wire::encapsulation_size);
     return encoding;
 }

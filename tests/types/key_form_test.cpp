@@ -37,6 +37,17 @@ TEST_CASE("a key payload is read in both byte orders, with padding said or not")
     CHECK(key_alone_in(plan, "00010000 07000000 61 000000 00000000") == "none");
 }
 
+TEST_CASE("a key payload may declare padding that it lacks, as those of OpenDDS do") {
+    const KeyPlan plan =
+        plan_for(structure(closed, {key("name", text()), plain("value", int32())}));
+
+    CHECK(key_alone_in(plan, "00070003 01000000 00") == "0000000100");
+    CHECK(key_alone_in(plan, "00070002 02000000 6100") == "000000026100");
+    CHECK(key_alone_in(plan, "00070001 03000000 616200") == "00000003616200");
+    CHECK(key_alone_in(plan, "00070001 03000000 616200 00") == "00000003616200");
+    CHECK(key_alone_in(plan, "00070001 03000000 6162") == "none");
+}
+
 TEST_CASE("a key payload may be the type reduced to its key, with headers") {
     const KeyPlan growing = plan_for(
         structure(appendable, {plain("seq", int32()), key("name", text()), key("id", int32())}));
