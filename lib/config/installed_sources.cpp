@@ -1,5 +1,6 @@
 #include "config/installed_sources.hpp"
 
+#include "base/unique_fd.hpp"
 #include "config/default_file.hpp"
 
 #include <fmt/format.h>
@@ -9,6 +10,8 @@
 #include <filesystem>
 #include <utility>
 
+#include <fcntl.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -40,9 +43,14 @@ std::string user_state_directory() {
     return {};
 }
 
-// Not XDG_RUNTIME_DIR, which differs between the shells of one user and is emptied at logout.
-std::string user_runtime_directory() {
+// For a machine without systemd, such as a container.
+std::string shm_runtime_directory() {
     return fmt::format("/dev/shm/durabilityd-{}", ::geteuid());
+}
+
+// At a user's last logout, logind empties XDG_RUNTIME_DIR and deletes the user's files in /dev/shm.
+std::string user_runtime_directory() {
+    return fmt::format("/tmp/durabilityd-{}", ::geteuid());
 }
 
 bool is_own_folder(const std::string& path) {
@@ -74,6 +82,28 @@ bool names_runtime_directory(Sources sources) {
            loaded->config.store.runtime_directory != sources.store->runtime_directory;
 }
 
+// Release 1.0.0 kept a user's memory topics in /dev/shm. A daemon locks each domain's folder.
+Status move_memory_topics(const std::string& from, const std::string& to) {
+    namespace fs = std::filesystem;
+    std::string copy = to + ".XXXXXX";
+    if (::mkdtemp(copy.data()) == nullptr) return fail(Errc::io, "create " + to, errno);
+    std::error_code error;
+    for (fs::directory_iterator entry(from, error), end; !error && entry != end;) {
+        const UniqueFd file(::open(entry->path().c_str(), O_RDONLY | O_CLOEXEC));
+        if (file && ::flock(file.get(), LOCK_EX | LOCK_NB) != 0) {
+            error.assign(EBUSY, std::generic_category());
+        } else if (!entry->is_socket(error)) {
+            fs::copy(*entry, copy / entry->path().filename(), fs::copy_options::recursive, error);
+        }
+        if (!error) entry.increment(error);
+    }
+    if (!error) fs::rename(copy, to, error);
+    std::error_code ignored;
+    fs::remove_all(error ? copy : from, ignored);
+    if (error) return fail(Errc::io, fmt::format("move {} to {}", from, to), error.value());
+    return {};
+}
+
 }  // namespace
 
 Sources installed_sources(const std::string& file, Caller caller) {
@@ -93,7 +123,8 @@ Sources installed_sources(const std::string& file, Caller caller) {
                                 : cannot_create_folder(folder) && !has_systemd;
     };
     if (needs_user_folder(store.runtime_directory))
-        store.runtime_directory = user_runtime_directory();
+        store.runtime_directory =
+            is_shared_prefix ? user_runtime_directory() : shm_runtime_directory();
     const std::string state = user_state_directory();
     if (state.empty() || !needs_user_folder(store.directory)) return sources;
     store.directory = state;
@@ -113,7 +144,10 @@ Config installed_options() {
 }
 
 Status claim_user_runtime_directory(const std::string& directory) {
-    if (directory != user_runtime_directory() || ::mkdir(directory.c_str(), 0700) == 0) return {};
+    if (directory != user_runtime_directory() && directory != shm_runtime_directory()) return {};
+    if (is_missing_path(directory) && is_own_folder(shm_runtime_directory()))
+        return move_memory_topics(shm_runtime_directory(), directory);
+    if (::mkdir(directory.c_str(), 0700) == 0) return {};
     if (errno != EEXIST) return fail(Errc::io, "create " + directory, errno);
     if (is_own_folder(directory)) return {};
     return fail(Errc::permission, directory + " is not a folder of this user");

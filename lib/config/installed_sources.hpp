@@ -29,7 +29,8 @@ enum class Caller : std::uint8_t {
 // that cannot be loaded, because the daemon reports what is wrong with it.
 [[nodiscard]] Config installed_options();
 
-// Creates the user's folder in /dev/shm, if it is `directory`. Error: another user was first.
+// Creates the user's folder in /tmp or /dev/shm, if it is `directory`. Error: another user was
+// first.
 [[nodiscard]] Status claim_user_runtime_directory(const std::string& directory);
 
 }  // namespace durability::config

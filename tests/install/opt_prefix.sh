@@ -17,7 +17,7 @@ if [ "$1" != --unshared ]; then
 fi
 
 build=$2 logs=$3
-peers=$build/bin prefix=/opt/ros/jazzy home=/var/lib/robot
+peers=$build/bin prefix=/opt/ros/jazzy home=/var/lib/robot memory=/tmp/durabilityd-1000
 # shellcheck source=tests/install/nodes.sh
 . "$here/nodes.sh"
 # shellcheck source=tests/install/advice.sh
@@ -43,6 +43,12 @@ install_host() {
     install -d -m 755 "$logs/var-lib"
     mount --bind "$logs/var-lib" /var/lib
     install -d -o 1000 $home
+    # The daemon's folder in /tmp must not be that of a real user.
+    install -d -m 1777 /run/tmp/{upper,work,logs}
+    mount --bind "$logs" /run/tmp/logs
+    mount -t overlay -o lowerdir=/tmp,upperdir=/run/tmp/upper,workdir=/run/tmp/work overlay /tmp
+    mount --bind /run/tmp/logs "$logs"
+    rm -rf $memory
 }
 
 is_ready() { grep -q event=Ready "$logs/$1.log" || ! kill -0 "$daemon"; }
@@ -67,12 +73,35 @@ run_alone() {
     expect "store $home/.local/state/durabilityd," durabilityctl status --wide
     expect_advice_without_root $home
     stop $daemon
-    rm -r /dev/shm/durabilityd-1000
+    rm -r $memory
     expect 'No daemon is running' durabilityctl keep --hold 0s /map
     ros2_run
     expect_served map
     stop $daemon
     rm -r $home/.local
+}
+
+# What logind does with RemoveIPC, after the user's last session.
+log_out() { find /dev/shm -mindepth 1 -user 1000 -delete; }
+
+run_through_a_logout() {
+    ros2_run
+    publish map
+    crash "$publisher"
+    expect_served map
+    log_out
+    stop $daemon
+    ros2_run
+    expect_served map
+    stop $daemon
+
+    # Release 1.0.0 has left the memory topics there.
+    mv $memory /dev/shm
+    ros2_run
+    log_out
+    expect_served map
+    stop $daemon
+    rm -r $memory $home/.local
 }
 
 # As with the launch argument durabilityd_state_dir.
@@ -123,7 +152,8 @@ run_with_configured_folders() {
 
 use_loopback
 install_host
-for step in run_alone run_with_another_store run_without_a_domain run_beside_the_service run_with_configured_folders; do
+for step in run_through_a_logout run_alone run_with_another_store run_without_a_domain run_beside_the_service \
+    run_with_configured_folders; do
     echo "[$SECONDS s] $step"
     $step
 done
