@@ -17,7 +17,8 @@ foreach(part cluster servers)
 endforeach()
 
 set(provisioning ${CMAKE_CURRENT_SOURCE_DIR}/provisioning.sh $<TARGET_FILE_DIR:durability-fleet>)
-foreach(case lost_robot revocation_lasts revoke_fails cluster never_connected expired restart suggestions new_card new_site)
+foreach(case lost_robot revocation_lasts revoke_fails cluster never_connected expired restart suggestions new_card new_site
+             power_cut)
     durabilityd_add_command_test("fleet_provisioning: ${case}" LABELS interop COMMAND ${provisioning} ${case})
 endforeach()
 foreach(case lost_robot cluster)

@@ -12,6 +12,7 @@ here=$(dirname "$self")
 if [ "$1" != --unshared ]; then
     # shellcheck source=tests/support/skip.sh
     . "$here/../../support/skip.sh"
+    [ "$2" != power_cut ] || [ -w /dev/loop-control ] || skip "needs a loop device"
     need_programs ip openssl /usr/sbin/nats-server
     if [ "$(id -u)" -ne 0 ] || ! unshare -mnpf --mount-proc true 2>/dev/null; then
         skip "a private /etc needs a user who may mount"
@@ -128,6 +129,25 @@ released_fleet() {
     join site
     as_site 0 setup
 }
+
+# The copy of the image has what the file system has written to its device, as after a power cut.
+case_power_cut() {
+    truncate -s 128M disk.img
+    mkfs.ext4 -q -E nodiscard disk.img
+    mkdir /var/lib/nats after
+    mount -o loop,commit=600 disk.img /var/lib/nats
+    new_fleet
+    join r1
+    start_daemon
+    start_link r1
+    sync -f /var/lib/nats
+    import_map
+    await is_backed_up
+    cp --sparse=always disk.img cut.img
+    mount -o loop cut.img after
+    grep -rqa OccupancyGrid after/jetstream || fail "the acknowledged backup was not on the disk"
+}
+is_backed_up() { durabilityctl --socket run/control.sock status | grep -q 'Backed up'; }
 
 case_lost_robot() {
     released_fleet

@@ -131,6 +131,15 @@ Status install_server_files(const Identity& authority,
     return done;
 }
 
+// Not every file system has the attribute.
+void sync_server_store() {
+    if (const Status done = make_store_synchronous(); !done)
+        warn(
+            fmt::format("warning: {}; a power cut can lose acknowledged backups until "
+                        "nats-server is 2.10 or later",
+                        done.error().text()));
+}
+
 // The unit counts as started at once, and a reload in the first moment would end the server.
 Status restart_server(std::uint16_t port) {
     const auto restarted = restart_unit(server_unit);
@@ -261,7 +270,8 @@ Status init_site(const Arguments& arguments) {
             "server's certificate, and keeps the authority");
     }
     if (known) templates = updated_templates(*known, arguments, *servers, *templates);
-    auto config = with_fleet(*present, local_server_facts());
+    const ServerFacts facts = local_server_facts();
+    auto config = with_fleet(*present, facts);
     const auto authority = config ? find_or_make_authority(folder) : tl::unexpected(config.error());
     if (!authority) return tl::unexpected(authority.error());
     const auto revocations = folder.read_revocations(*config);
@@ -280,6 +290,7 @@ Status init_site(const Arguments& arguments) {
     // The templates come last, so that an init that has failed can be repeated.
     if (done) done = folder.write_templates(*templates);
     if (!done) return done;
+    if (!facts.can_sync) sync_server_store();
     if (known && is_new_server) print_rebuilt(*config);
     print(fmt::format("Configured the server in {}. Back up the authority in {}.\n",
                       server_config_file,

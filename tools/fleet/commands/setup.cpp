@@ -61,7 +61,10 @@ Status check_servers(const Settings& settings, std::uint64_t replicas) {
                         old +
                             ": with replicas it can let two computers own one name; upgrade it, or "
                             "use --replicas 1");
-        warn(fmt::format("warning: {}; a power cut there can lose acknowledged writes", old));
+        warn(fmt::format(
+            "warning: {}; a power cut there can lose acknowledged writes, unless it has "
+            "sync_interval: always, or 'init' has made its store synchronous",
+            old));
     }
     return {};
 }

@@ -52,6 +52,16 @@ ServerFacts local_server_facts() {
     return facts;
 }
 
+// Files and folders inherit the attribute.
+Status make_store_synchronous() {
+    const auto done = ctl::run_child({"chattr", "-R", "+S", server_store_folder});
+    if (done && done->has_succeeded) return {};
+    return fail(
+        Errc::io,
+        fmt::format(
+            "chattr -R +S {}: {}", server_store_folder, done ? done->output : done.error().text()));
+}
+
 bool has_local_server(const Settings& settings) {
     if (!settings.tls) return false;
     const auto trusted = read_certificates(server_ca_file);

@@ -25,5 +25,7 @@ namespace durability::fleet {
 [[nodiscard]] Result<std::string> read_server_config();
 // Keeps the file's owner and mode. Changes nothing if the server refuses the text.
 [[nodiscard]] Status replace_server_config(const std::string& text);
+// For a server without the option sync_interval: the kernel syncs each write to its store instead.
+[[nodiscard]] Status make_store_synchronous();
 
 }  // namespace durability::fleet

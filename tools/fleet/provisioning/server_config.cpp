@@ -35,7 +35,8 @@ jetstream {{
   # Bytes. Without this, the limit follows the free disk at each start, and a
   # stream whose --max-bytes is above it is not loaded.
   max_file_store: {limit}
-  # Without this, a power cut can lose acknowledged writes. Needs version 2.10.
+  # Without this, a power cut can lose acknowledged writes. Needs version 2.10;
+  # before that, 'init' runs this instead: sudo chattr -R +S {store}
   {sync}sync_interval: always
 }}
 # Tells 'durability-fleet setup' that max_file_store is set.
