@@ -60,7 +60,7 @@ enum {
     // After this time without a newer daemon, an older one makes the wait for the history fail.
     DURABILITY_DETAIL_DISCOVERY_MS = 3000,
     DURABILITY_DETAIL_REPORTED = 16,  // readers
-    DURABILITY_DETAIL_QUESTION_SIZE = 160 + 33 * DURABILITY_DETAIL_REPORTED
+    DURABILITY_DETAIL_QUESTION_SIZE = 192 + 33 * DURABILITY_DETAIL_REPORTED
 };
 
 // The readers that have acknowledged all that a writer wrote from `from` to `until`, in
@@ -69,6 +69,7 @@ typedef struct durability_detail_report {
     int64_t from, until;
     size_t count;
     uint8_t readers[DURABILITY_DETAIL_REPORTED][16];
+    bool is_acknowledged;  // all that was written, by every matched reader
 } durability_detail_report;
 
 static inline unsigned long long durability_detail_number(const char** at, const char* end) {
@@ -94,6 +95,7 @@ static inline uint64_t durability_detail_put_question(char* text,
     const bool has_mark =
         durability_detail_contains(text, DURABILITY_CAST(size_t, end - text), mark);
     end += snprintf(end, 80, "%s%s%llu;", has_mark ? "" : mark, key, number);
+    if (report && report->is_acknowledged) end += snprintf(end, 32, "durabilityd.acknowledged=1;");
     if (report && report->count > 0) {
         end += snprintf(end,
                         72,
@@ -172,12 +174,24 @@ typedef struct durability_sample {
     bool is_disposed;  // the instance's state when the sample was taken
 } durability_sample;
 
+// What a vendor's header knows beside the sample.
+typedef struct durability_detail_origin {
+    bool is_application;  // the sender is known not to be a daemon's writer
+    int64_t now;          // the reader's clock in nanoseconds; 0: not known
+} durability_detail_origin;
+
+// The GUIDs of a daemon begin with its vendor id.
+static inline bool durability_detail_is_daemon(const uint8_t guid[16]) {
+    return guid[0] == 0x01 && guid[1] == 0x7f;
+}
+
 // What the application has been given of one instance. A value is named by its sample's hash.
 typedef struct durability_detail_instance {
     int64_t newest_time, dispose_time;
     uint64_t newest, last;
     uint64_t sender, overwritten;  // the last sender, and the last value before that sender's
     bool is_disposed;
+    bool is_sender_current;  // the last sender's last sample was not an older one
 } durability_detail_instance;
 
 // The samples that passed form a ring, with two chained hash indexes: 0 by sample, 1 by instance.
@@ -256,6 +270,38 @@ static inline bool durability_detail_restores(const durability_detail_instance* 
     return id == known->newest && (id != known->last || sample->time >= known->dispose_time);
 }
 
+static inline int64_t durability_detail_latest(const durability_detail_instance* known) {
+    return known->newest_time > known->dispose_time ? known->newest_time : known->dispose_time;
+}
+
+// Whether only the sender's own order can show that the sample is the newest of its instance.
+static inline bool durability_detail_steps_back(const durability_detail_instance* known,
+                                                const durability_sample* sample) {
+    return sample->time < durability_detail_latest(known) && sample->sender == known->sender &&
+           known->is_sender_current;
+}
+
+// Whether a clock was set back, so that the sample is the newest despite its timestamp. A writer
+// delivers its own samples in order, and nothing that was written just now precedes the future.
+static inline bool durability_detail_follows_step(const durability_detail_instance* known,
+                                                  const durability_sample* sample,
+                                                  durability_detail_origin origin) {
+    const int64_t tolerance = INT64_C(100000000), recent = INT64_C(60000000000);
+    if (sample->time <= 0 || (!sample->has_data && !sample->is_disposed)) return false;
+    if (origin.is_application && durability_detail_steps_back(known, sample)) return true;
+    return origin.now > 0 && durability_detail_latest(known) > origin.now + tolerance &&
+           sample->time <= origin.now + tolerance && sample->time > origin.now - recent;
+}
+
+// For the vendors' headers, for which it is expensive to find out who the sender is.
+static inline bool durability_detail_needs_sender(durability_filter* filter,
+                                                  const durability_sample* sample) {
+    if (filter->capacity == 0) return false;
+    const durability_detail_slot* const latest =
+        durability_detail_find(filter, 1, durability_detail_mix(0, sample->instance), false);
+    return latest && durability_detail_steps_back(&latest->instance, sample);
+}
+
 static inline void durability_detail_apply(durability_detail_instance* known,
                                            const durability_sample* sample,
                                            uint64_t id,
@@ -274,9 +320,9 @@ static inline void durability_detail_apply(durability_detail_instance* known,
     known->newest_time = sample->time;
 }
 
-// Call it once for each sample, also those without data, in the order in which they are taken.
-static inline durability_verdict durability_filter_judge(durability_filter* filter,
-                                                         const durability_sample* sample) {
+static inline durability_verdict durability_detail_judge(durability_filter* filter,
+                                                         const durability_sample* sample,
+                                                         durability_detail_origin origin) {
     if (filter->capacity == 0) return DURABILITY_NEW;
     const uint64_t instance = durability_detail_mix(0, sample->instance);
     uint64_t id = durability_detail_mix(instance, sample->has_data);
@@ -284,14 +330,18 @@ static inline durability_verdict durability_filter_judge(durability_filter* filt
     id = durability_detail_mix(id, sample->tag);
     const uint64_t hash[2] = {id, instance};
 
-    durability_detail_instance known = {0, 0, 0, 0, 0, 0, false};
+    durability_detail_instance known = {0, 0, 0, 0, 0, 0, false, false};
     const durability_detail_slot* const latest = durability_detail_find(filter, 1, hash[1], false);
     if (latest) known = latest->instance;
     const bool is_identified = sample->time > 0 || sample->tag != 0;
     const bool is_seen = is_identified && durability_detail_find(filter, 0, id, false);
     if (is_seen && !durability_detail_restores(&known, sample, id)) return DURABILITY_DUPLICATE;
-    const bool is_older =
-        sample->time > 0 && (sample->time < known.newest_time || sample->time < known.dispose_time);
+    if (!is_seen && durability_detail_follows_step(&known, sample, origin)) {
+        known.newest_time = sample->time;
+        known.dispose_time = 0;
+    }
+    const bool is_older = sample->time > 0 && sample->time < durability_detail_latest(&known);
+    if (sample->has_data || sample->is_disposed) known.is_sender_current = !is_older;
     durability_detail_apply(&known, sample, id, is_seen);
 
     durability_detail_slot* const slot = &filter->slots[++filter->count % filter->capacity];
@@ -305,6 +355,13 @@ static inline durability_verdict durability_filter_judge(durability_filter* filt
     }
     if (is_seen) return DURABILITY_RESTORE;
     return is_older ? DURABILITY_OLDER : DURABILITY_NEW;
+}
+
+// Call it once for each sample, also those without data, in the order in which they are taken.
+static inline durability_verdict durability_filter_judge(durability_filter* filter,
+                                                         const durability_sample* sample) {
+    const durability_detail_origin unknown = {false, 0};
+    return durability_detail_judge(filter, sample, unknown);
 }
 
 #endif

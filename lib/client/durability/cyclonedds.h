@@ -421,11 +421,19 @@ static inline durability_detail_answer durability_detail_take_answer(dds_entity_
     return best;
 }
 
+// Cyclone DDS receives nothing behind a rejected sample until the reader has room, and meanwhile
+// dds_delete() blocks.
+static inline bool durability_detail_has_rejected(dds_entity_t reader) {
+    dds_sample_rejected_status_t status;
+    return dds_get_sample_rejected_status(reader, &status) == 0 && status.total_count > 0;
+}
+
 // Adds DURABILITY_READER_MARK and a question to the USER_DATA of the reader, which needs a filter.
 // DDS_RETCODE_OK: the reader has all that was stored at the call, which may be nothing.
 // DDS_RETCODE_TIMEOUT: not known; another call asks again.
 // DDS_RETCODE_UNSUPPORTED: the daemon is too old.
 // DDS_RETCODE_PRECONDITION_NOT_MET: the daemon cannot serve this reader.
+// DDS_RETCODE_OUT_OF_RESOURCES: the reader's RESOURCE_LIMITS have rejected a sample.
 // DDS_RETCODE_BAD_PARAMETER: the reader is BEST_EFFORT or VOLATILE.
 static inline dds_return_t durability_wait_for_history(dds_entity_t reader,
                                                        dds_duration_t timeout) {
@@ -454,11 +462,36 @@ static inline dds_return_t durability_wait_for_history(dds_entity_t reader,
                                                           : DDS_RETCODE_PRECONDITION_NOT_MET;
         } else if (is_last || spent >= next_check) {
             next_check += DDS_MSECS(DURABILITY_DETAIL_DISCOVERY_MS);
-            if (durability_detail_are_all_old(reader)) result = DDS_RETCODE_UNSUPPORTED;
+            if (durability_detail_has_rejected(reader)) {
+                if (is_last) return DDS_RETCODE_OUT_OF_RESOURCES;  // `discovery` has to stay
+            } else if (durability_detail_are_all_old(reader)) {
+                result = DDS_RETCODE_UNSUPPORTED;
+            }
         }
     }
     dds_delete(discovery);
     return result;
+}
+
+// Whether a reader at or below `entity` is matched with that writer, and it is not a daemon's.
+static inline bool durability_detail_is_application(dds_entity_t entity,
+                                                    dds_instance_handle_t writer) {
+    dds_builtintopic_endpoint_t* const data = dds_get_matched_publication_data(entity, writer);
+    if (data) {
+        const bool is_daemon = durability_detail_is_daemon(data->key.v);
+        dds_builtintopic_free_endpoint(data);
+        return !is_daemon;
+    }
+    const dds_return_t expected = dds_get_children(entity, NULL, 0);
+    if (expected <= 0) return false;
+    const size_t count = DURABILITY_CAST(size_t, expected);
+    dds_entity_t* const children = DURABILITY_CAST(dds_entity_t*, calloc(count, sizeof *children));
+    if (children) dds_get_children(entity, children, count);
+    bool is_found = false;
+    for (size_t i = 0; children && i < count && !is_found; ++i)
+        is_found = durability_detail_is_application(children[i], writer);
+    free(children);
+    return is_found;
 }
 
 // `key` is the sample's key if that is one integer, else its durability_hash(), or 0 without a key.
@@ -474,7 +507,11 @@ static inline durability_verdict durability_filter_check(durability_filter* filt
                                       info->publication_handle,
                                       info->valid_data,
                                       info->instance_state == DDS_IST_NOT_ALIVE_DISPOSED};
-    return durability_filter_judge(filter, &sample);
+    const durability_detail_origin origin = {
+        durability_detail_needs_sender(filter, &sample) &&
+            durability_detail_is_application(DDS_CYCLONEDDS_HANDLE, info->publication_handle),
+        dds_time()};
+    return durability_detail_judge(filter, &sample, origin);
 }
 
 #ifdef __cplusplus

@@ -71,6 +71,15 @@ bool is_durable(const Qos& qos) {
            qos.durability().kind != fast_dds::VOLATILE_DURABILITY_QOS;
 }
 
+// The vendor's defaults allow 10 instances. Limits that the application has chosen stay.
+inline void lift_default_limits(fast_dds::ResourceLimitsQosPolicy& limits) {
+    const fast_dds::ResourceLimitsQosPolicy vendors;
+    if (limits.max_samples == vendors.max_samples &&
+        limits.max_instances == vendors.max_instances &&
+        limits.max_samples_per_instance == vendors.max_samples_per_instance)
+        limits.max_samples = limits.max_instances = limits.max_samples_per_instance = 0;
+}
+
 // See durability_detail_put_question().
 template <class Qos>
 uint64_t put_question(Qos& qos,
@@ -101,6 +110,7 @@ enum class History {
     unsupported,  // the daemon is too old
     unavailable,  // the daemon cannot serve this reader; see `durabilityctl explain`
     bad_reader,   // null, BEST_EFFORT, VOLATILE, or EXCLUSIVE with depth 1
+    rejected,     // the reader's RESOURCE_LIMITS have rejected a sample; see reader_qos()
 };
 
 // The daemons as the endpoints of one participant see them. Fast DDS before 3.2 shows matched
@@ -112,13 +122,26 @@ class Service : public fast_dds::DomainParticipantListener {
 
     // For create_datawriter(): `qos` with a heartbeat period of 50 ms. By default readers
     // acknowledge only after 3 s, so the daemon resends them the samples of a writer that exits
-    // sooner.
+    // sooner. With KEEP_LAST, the writer also takes any number of instances.
     static fast_dds::DataWriterQos writer_qos(fast_dds::DataWriterQos qos = {}) {
+        if (qos.history().kind == fast_dds::KEEP_LAST_HISTORY_QOS)
+            detail::lift_default_limits(qos.resource_limits());
 #if FASTDDS_VERSION_MAJOR >= 3
         qos.reliable_writer_qos().times.heartbeat_period = {0, 50000000};
 #else
         qos.reliable_writer_qos().times.heartbeatPeriod = {0, 50000000};
 #endif
+        return qos;
+    }
+
+    // For create_datareader(): `qos`, made RELIABLE and durable, with room for any history. Its
+    // depth is at least 2, because with 1 a resend can erase an unread sample.
+    static fast_dds::DataReaderQos reader_qos(fast_dds::DataReaderQos qos = {}) {
+        qos.reliability().kind = fast_dds::RELIABLE_RELIABILITY_QOS;
+        if (qos.durability().kind == fast_dds::VOLATILE_DURABILITY_QOS)
+            qos.durability().kind = fast_dds::TRANSIENT_LOCAL_DURABILITY_QOS;
+        qos.history().depth = std::max<int32_t>(qos.history().depth, 2);
+        detail::lift_default_limits(qos.resource_limits());
         return qos;
     }
 
@@ -151,13 +174,16 @@ class Service : public fast_dds::DomainParticipantListener {
         Evidence evidence;
         for (bool has_asked = false;;) {
             const detail::Seconds waited = detail::Clock::now() - start;
+            const bool was_acknowledged = evidence.is_acknowledged;
             await_readers(*writer, waited, evidence);
             const Tally tally = count_daemons(id, evidence, waited);
             if (tally.storing == 0) return Wait::interrupted;
             if (tally.present + tally.late >= std::max<size_t>(daemons, 1)) break;
             if (waited >= std::max(timeout, evidence.trusted_from)) return Wait::timeout;
-            if (!has_asked && (evidence.is_acknowledged || waited >= grace)) {
-                evidence.question = ask(*writer, 1);
+            if (evidence.is_acknowledged != was_acknowledged || (!has_asked && waited >= grace)) {
+                durability_detail_report report{};
+                report.is_acknowledged = evidence.is_acknowledged;
+                evidence.question = ask(*writer, 1, &report);
                 has_asked = true;
             }
         }
@@ -177,13 +203,15 @@ class Service : public fast_dds::DomainParticipantListener {
             std::this_thread::sleep_for(std::chrono::milliseconds(2));
             const auto waited = detail::Clock::now() - start;
             const auto answer = best_answer(detail::id_of(reader->guid()), question);
-            if (answer != DURABILITY_DETAIL_NO_ANSWER)
-                return answer == DURABILITY_DETAIL_COMPLETE ? History::ok : History::unavailable;
+            if (answer == DURABILITY_DETAIL_COMPLETE)
+                return may_lack_instances(*reader) ? History::rejected : History::ok;
+            if (answer != DURABILITY_DETAIL_NO_ANSWER) return History::unavailable;
             if ((waited >= timeout ||
                  waited >= std::chrono::milliseconds(+DURABILITY_DETAIL_DISCOVERY_MS)) &&
                 are_all_old())
                 return History::unsupported;
-            if (waited >= timeout) return History::timeout;
+            if (waited >= timeout)
+                return has_rejected(*reader) ? History::rejected : History::timeout;
         }
     }
 
@@ -279,6 +307,20 @@ class Service : public fast_dds::DomainParticipantListener {
                !writer->get_qos().reliable_writer_qos().disable_positive_acks.enabled;
     }
 
+    static bool has_rejected(fast_dds::DataReader& reader) {
+        fast_dds::SampleRejectedStatus status;
+        return detail::is_ok(reader.get_sample_rejected_status(status)) && status.total_count > 0;
+    }
+
+    // Fast DDS acknowledges a sample that it rejects at max_instances, and requests any other
+    // again.
+    bool may_lack_instances(fast_dds::DataReader& reader) {
+        const std::lock_guard<std::mutex> lock(qos_mutex_);
+        constexpr uint8_t reader_with_key = 0x07;
+        return detail::id_of(reader.guid()).back() == reader_with_key &&
+               reader.get_qos().resource_limits().max_instances > 0 && has_rejected(reader);
+    }
+
     // Both return the number of the question. 0: it could not be asked.
     uint64_t ask(fast_dds::DataWriter& writer,
                  unsigned step,
@@ -291,8 +333,8 @@ class Service : public fast_dds::DomainParticipantListener {
         fast_dds::DataWriterQos qos = writer.get_qos();
         // The daemon must know that a report hides no evicted sample. The other mark is set by
         // then.
-        const bool is_log =
-            report != nullptr && qos.history().kind == fast_dds::KEEP_ALL_HISTORY_QOS;
+        const bool is_log = report != nullptr && report->count > 0 &&
+                            qos.history().kind == fast_dds::KEEP_ALL_HISTORY_QOS;
         const char* const mark = is_log ? "durabilityd=keep_all;" : DURABILITY_WRITER_MARK;
         const uint64_t question = detail::put_question(qos, mark, step, report);
         return detail::is_ok(writer.set_qos(qos)) ? question : 0;
@@ -404,6 +446,7 @@ class Service : public fast_dds::DomainParticipantListener {
         const detail::Id id = detail::id_of(writer.guid());
         durability_detail_report report = report_of(id);
         report.until = until;
+        report.is_acknowledged = true;
         const uint64_t question = report.count > 0 ? ask(writer, 1, &report) : 0;
         for (int waits = 0; question != 0 && waits < DURABILITY_DETAIL_GRACE_MS &&
                             best_answer(id, question) == DURABILITY_DETAIL_NO_ANSWER;
@@ -541,7 +584,9 @@ class Filter {
             detail::hash_of(info.publication_handle),
             info.valid_data,
             info.instance_state == fast_dds::NOT_ALIVE_DISPOSED_INSTANCE_STATE};
-        return durability_filter_judge(&filter_, &sample);
+        const bool is_daemon =
+            durability_detail_is_daemon(detail::id_of(info.publication_handle).data());
+        return durability_detail_judge(&filter_, &sample, {!is_daemon, detail::wall_time()});
     }
 
     durability_filter filter_{};

@@ -41,6 +41,33 @@ std::string verdicts_of(const std::string& samples, std::size_t capacity = 100) 
     return verdicts;
 }
 
+TEST_CASE("the filter follows a clock that was set back, and takes no old value for that") {
+    constexpr std::int64_t second = 1'000'000'000;
+    Filter filter(100);
+    // Sender 1 is an application, and 2 the daemon. Times are in seconds.
+    const auto verdict = [&](std::uint64_t sender, std::int64_t written, std::int64_t now) {
+        const durability_sample sample{7, written * second, 0, sender, true, false};
+        return durability_detail_judge(&filter.state, &sample, {sender == 1, now * second});
+    };
+    REQUIRE(verdict(1, 5'000, 5'000) == DURABILITY_NEW);
+    SECTION("the writer's clock") {
+        CHECK(verdict(1, 1'000, 5'001) == DURABILITY_NEW);
+        CHECK(verdict(2, 5'000, 5'002) == DURABILITY_DUPLICATE);
+        CHECK(verdict(1, 1'002, 5'003) == DURABILITY_NEW);
+    }
+    SECTION("the clock of all") {
+        CHECK(verdict(2, 900, 1'000) == DURABILITY_OLDER);
+        CHECK(verdict(2, 4'000, 1'000) == DURABILITY_OLDER);
+        CHECK(verdict(2, 999, 1'000) == DURABILITY_NEW);
+    }
+    SECTION("no clock") {
+        CHECK(verdict(2, 5'001, 5'001) == DURABILITY_NEW);
+        CHECK(verdict(2, 4'999, 5'001) == DURABILITY_OLDER);
+        CHECK(verdict(1, 4'998, 5'001) == DURABILITY_OLDER);
+        CHECK(verdict(1, 4'997, 5'001) == DURABILITY_OLDER);
+    }
+}
+
 TEST_CASE("the filter's verdicts on what the daemon can send") {
     CHECK(verdicts_of("wv1 wv2 dv1 dv2 dv2") == "NN---");
     CHECK(verdicts_of("wv3 wv4 dv1 dv2 dv3 dv4 dv4") == "NNOO-R-");
