@@ -65,8 +65,12 @@ class CommandHandlers final : public control::Handlers {
     // --- the named domain, or all domains
 
     void purge(const Request& request, Respond<PurgeOutcome> respond) override {
-        const runtime::PurgeRequest what{
-            request.topic, request.writer, request.instance, request.dry_run, request.pinned};
+        const runtime::PurgeRequest what{request.topic,
+                                         request.writer,
+                                         request.instance,
+                                         request.dry_run,
+                                         request.pinned,
+                                         request.old_types};
         runtime_.ask(request.domain, runtime::Purge{what}, respond);
     }
     void compact(const Request& request, Respond<CompactionOutcome> respond) override {

@@ -228,6 +228,17 @@ std::string printable(std::string_view foreign, std::size_t max_length) {
     return out;
 }
 
+std::string printable_advice(std::string_view advice) {
+    std::string out;
+    while (!advice.empty()) {
+        const CodePoint c = decode_utf8(advice);
+        const bool stays = advice.front() == '"' || advice.front() == '\\';
+        out += stays ? std::string(1, advice.front()) : escaped(advice, c);
+        advice.remove_prefix(std::max<std::size_t>(c.length, 1));
+    }
+    return out;
+}
+
 std::string quote_if_needed(std::string_view text) {
     const std::string safe = printable(text);
     const bool bare =

@@ -40,6 +40,9 @@ namespace durability {
 // are escaped, invalid UTF-8 becomes \xNN, long text is cut with an ellipsis.
 [[nodiscard]] std::string printable(std::string_view foreign, std::size_t max_length = 256);
 
+// The same for a sentence of our own with a command or rule to copy: quotes and backslashes stay.
+[[nodiscard]] std::string printable_advice(std::string_view advice);
+
 // key=value material: bare where it needs no quotes, else quoted and escaped by printable().
 [[nodiscard]] std::string quote_if_needed(std::string_view text);
 

@@ -54,7 +54,7 @@ constexpr auto command_table = [] {
         entry<EventPage, &H::events>(C::events, "events", none, after | run),
         entry<NoData, &H::stop>(C::stop, "stop", none, goodbye),
         entry<PurgeOutcome, &H::purge>(
-            C::purge, "purge", topic, domain | writer | instance | dry_run | pinned),
+            C::purge, "purge", topic, domain | writer | instance | dry_run | pinned | old_types),
         entry<CompactionOutcome, &H::compact>(C::compact, "compact", none, topic | domain),
         entry<InstanceList, &H::instances>(C::instances, "instances", topic, domain),
         entry<Explanation, &H::explain>(C::explain, "explain", topic, domain),

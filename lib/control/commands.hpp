@@ -66,6 +66,7 @@ struct Request {
     std::size_t bytes{0};     // so many raw bytes follow the line
     std::uint64_t number{0};  // of a version
     bool pinned{false};       // purge deletes pinned versions too
+    bool old_types{false};    // purge deletes only the samples of types that a later one follows
     std::optional<FleetTopics> fleet{};
     Authors authors{Authors::all};
     std::optional<BackupReport> backup{};
@@ -94,6 +95,7 @@ enum : std::uint32_t {
     number = 1U << 15U,
     pinned = 1U << 16U,
     report = 1U << 17U,
+    old_types = 1U << 18U,
 };
 }  // namespace member
 

@@ -43,6 +43,7 @@ constexpr auto member_table = std::to_array<MemberRow>({
     {member::number, "number", "is not that of a version"},
     {member::pinned, "pinned", not_boolean},
     {member::report, "report", "is not that of a fleet link"},
+    {member::old_types, "old_types", not_boolean},
 });
 
 // In the order of the values.
@@ -103,6 +104,7 @@ static void fields(const Visitor& v, Request& request) {
     v.optional("instance", request.instance, valid_key_hash);
     v.optional("dry_run", request.dry_run);
     v.optional("pinned", request.pinned);
+    v.optional("old_types", request.old_types);
     v.optional("domain", request.domain, number_up_to(UINT32_MAX));
     v.optional("after", request.after, number_up_to(UINT64_MAX));
     v.optional("run", request.run, text_up_to(longest_token));

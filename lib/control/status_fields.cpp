@@ -132,6 +132,7 @@ void fields(const Visitor& v, TopicStatus& topic, std::uint32_t domain) {
     v.optional("local_readers", topic.local_readers);
     v.optional("sent_to_fleet", topic.is_sent_to_fleet);
     v.optional("missing", topic.is_missing);
+    v.optional("uncovered", topic.is_uncovered);
     const bool has_availability = topic.availability != Availability::unknown;
     v.field_if(has_availability, "availability", topic.availability);
     v.field_if(has_availability, "confined_availability", topic.confined_availability);
@@ -236,6 +237,12 @@ static void fields(const Visitor& v, DamagedVersion& version) {
     v.field("corrupt", version.is_corrupt);
 }
 
+static void fields(const Visitor& v, DomainConcern& concern) {
+    v.name("topic", concern.topic);
+    v.field("text", concern.text);
+    v.field("cure", concern.cure);
+}
+
 static void fields(const Visitor& v, DiscoveryServerStatus& server) {
     v.name("address", server.address);
     v.field("connected", server.connected);
@@ -286,6 +293,7 @@ static void fields(const Visitor& v, DomainStatus& domain) {
         v.field("quota_left_bytes", space->quota_left, or_default);
     }
     v.optional("damaged_versions", domain.damaged_versions);
+    v.optional("concerns", domain.concerns);
     v.optional("backup", domain.backup);
     v.optional_name("clock", domain.clock);
     v.optional_name("host", domain.host);

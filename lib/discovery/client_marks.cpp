@@ -37,6 +37,10 @@ std::optional<std::uint64_t> question_of(const EndpointData& endpoint) {
     return number ? std::optional(static_cast<std::uint64_t>(*number)) : std::nullopt;
 }
 
+bool is_acknowledged(const EndpointData& writer) {
+    return !values_of(writer, "durabilityd.acknowledged=").empty();
+}
+
 DeliveryReport delivery_report_of(const EndpointData& writer) {
     constexpr std::size_t prefix_digits = 24;
     std::vector<std::string> values = values_of(writer, "durabilityd.delivered=");

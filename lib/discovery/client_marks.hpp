@@ -26,6 +26,8 @@ namespace durability::discovery {
 
 // The number of the endpoint's latest question to the daemon. 0: it will ask later.
 [[nodiscard]] std::optional<std::uint64_t> question_of(const EndpointData& endpoint);
+// Whether the writer says with that question that all its matched readers have all its samples.
+[[nodiscard]] bool is_acknowledged(const EndpointData& writer);
 
 // These readers have acknowledged all that the writer wrote in that period, by its own clock.
 struct DeliveryReport {

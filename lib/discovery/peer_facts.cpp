@@ -52,6 +52,10 @@ std::optional<DurabilityServiceQos> requested_retention(VendorId vendor,
     return service;
 }
 
+bool stores_position(const EndpointData& reader) {
+    return reader.vendor == vendor::eprosima && reader.qos.durability >= DurabilityKind::transient;
+}
+
 bool is_fastdds_3(const ParticipantData& participant) {
     return participant.vendor == vendor::eprosima && participant.major_release >= 3;
 }

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "base/time.hpp"
+#include "discovery/endpoint_data.hpp"
 #include "discovery/participant_data.hpp"
 #include "model/guid.hpp"
 #include "model/qos.hpp"
@@ -107,5 +108,9 @@ struct PeerFacts {
 // Whether a reader of that vendor, requesting `requested`, asks a foreign writer for the numbers
 // below the first HEARTBEAT it sees (4.4, 4.5).
 [[nodiscard]] bool reader_pulls_history(VendorId vendor, DurabilityKind requested);
+
+// Whether the reader may ignore a writer's numbers up to those that an earlier run of its program
+// has taken (fact sheet 5.5).
+[[nodiscard]] bool stores_position(const EndpointData& reader);
 
 }  // namespace durability::discovery

@@ -43,11 +43,6 @@ bool is_user_defined(EntityId id) {
     return (id.value & 0xc0U) == 0;
 }
 
-bool announces_writers(EntityId announcer) {
-    return announcer == entity::publications_writer ||
-           announcer == wire::secure_entity::publications_writer;
-}
-
 bool is_liveliness_writer(EntityId id) {
     return id == entity::participant_message_writer || id == wire::secure_entity::liveliness_writer;
 }
@@ -353,6 +348,11 @@ bool Sedp::acknowledged_by(GuidPrefix peer, EntityId id) const {
     if (recipients && recipients->at(peer).has_contents) return true;
     const BuiltinTopic& topic = announcements_[topic_of(id, local->second.security_info)].topic;
     return topic.writer.acknowledged_by({peer, topic.reader.id()}, local->second.number);
+}
+
+bool Sedp::announces_writers(EntityId announcer) {
+    return announcer == entity::publications_writer ||
+           announcer == wire::secure_entity::publications_writer;
 }
 
 bool Sedp::lacks_writers_of(const GuidPrefix& prefix) const {

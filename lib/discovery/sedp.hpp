@@ -146,6 +146,7 @@ class Sedp {
     }
     // The participant has not said yet how many writers it announces, or some have not arrived.
     [[nodiscard]] bool lacks_writers_of(const GuidPrefix& prefix) const;
+    [[nodiscard]] static bool announces_writers(EntityId announcer);
     // The participant's last HEARTBEAT names announcements of readers that have not arrived.
     [[nodiscard]] bool lacks_readers_of(const GuidPrefix& prefix) const;
 

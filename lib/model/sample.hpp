@@ -7,10 +7,12 @@
 #include "model/sequence_number.hpp"
 
 #include <array>
+#include <compare>
 #include <cstdint>
 #include <optional>
 #include <span>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 namespace durability {
@@ -35,7 +37,15 @@ using KeyHash = std::array<std::uint8_t, 16>;
 struct InstanceKey {
     KeyHash hash{};
     std::uint64_t tag{0};
-    friend auto operator<=>(const InstanceKey&, const InstanceKey&) = default;
+    // Takes the place of the hash between the groups of a topic (instance_number.hpp). It follows
+    // from the key, so it is neither stored nor compared. 0: there is none.
+    std::uint64_t alias{0};
+    friend std::strong_ordering operator<=>(const InstanceKey& one, const InstanceKey& other) {
+        return std::tie(one.hash, one.tag) <=> std::tie(other.hash, other.tag);
+    }
+    friend bool operator==(const InstanceKey& one, const InstanceKey& other) {
+        return one.hash == other.hash && one.tag == other.tag;
+    }
 };
 
 // What a writer did, not the state that followed (semantics.md, section 4). The values are the bits

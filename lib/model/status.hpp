@@ -151,7 +151,8 @@ struct TopicStatus {
     std::string restarting{};
     StorageMedia media{};
     bool is_sent_to_fleet{false};  // durability-fleet sends its changes, a purge too
-    bool is_missing{false};  // with not_kept: the rules keep the topic, but nothing was stored
+    bool is_missing{false};    // with not_kept: the rules keep the topic, but nothing was stored
+    bool is_uncovered{false};  // with not_kept: `keep --after-crash` would give it crash cover
 };
 
 // One source writer of a served group.
@@ -261,6 +262,14 @@ struct OtherDaemonStatus {
     friend bool operator==(const OtherDaemonStatus&, const OtherDaemonStatus&) = default;
 };
 
+// Something that needs an operator's attention, and that no topic's state shows.
+struct DomainConcern {
+    std::string topic;  // empty: it concerns the whole domain
+    std::string text;
+    std::string cure;
+    friend bool operator==(const DomainConcern&, const DomainConcern&) = default;
+};
+
 struct DomainStatus {
     std::uint32_t domain{0};
     GuidPrefix ingest_prefix;
@@ -297,6 +306,7 @@ struct DomainStatus {
     std::vector<DamagedVersion> damaged_versions{};
     std::optional<DiskSpace> disk_space{};  // nothing: not reported
     std::optional<BackupStatus> backup{};   // nothing: no fleet link has reported
+    std::vector<DomainConcern> concerns{};
 };
 
 struct ServiceStatus {

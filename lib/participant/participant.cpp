@@ -330,7 +330,11 @@ void Participant::on(const wire::DataFrag& data_frag,
 void Participant::on(const wire::Heartbeat& heartbeat,
                      const wire::ReceiverState& state,
                      MonoTime now) {
-    if (is_taken_by_discovery(heartbeat, state, now)) return;
+    if (is_taken_by_discovery(heartbeat, state, now)) {
+        if (discovery::Sedp::announces_writers(heartbeat.writer))
+            answer_probes_by_process(state.source);
+        return;
+    }
     const Guid writer{state.source, heartbeat.writer};
     if (!echoes_.empty()) answer_for_echoes(writer, heartbeat);
     IngestReader* reader = reader_of(writer);

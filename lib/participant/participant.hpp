@@ -371,6 +371,7 @@ class Participant {
         Duration delay{};
         int times{0};
         MonoTime refused{MonoTime::max()};  // when a client's port was first found closed
+        bool asks_process{false};           // the writer's participant answers for it, once
     };
 
     void announce(const discovery::EndpointData& data,
@@ -432,6 +433,7 @@ class Participant {
     template <class Submessage>
     void deliver(const Guid& writer, const Submessage& data, Timestamp timestamp, MonoTime now);
     void repeat_probes(MonoTime now);
+    void answer_probes_by_process(const GuidPrefix& process);
     void ask(IngestReader& reader, const Guid& writer, MonoTime now);
     void touch(EntityId id, Replay& replay);
     void touch(IngestReader& reader);

@@ -70,7 +70,10 @@ Participant::AliasMatch Participant::alias_match(const Guid& writer) const {
 
 void Participant::request_heartbeat(const Guid& writer, MonoTime now) {
     IngestReader* reader = reader_of(writer);
-    if (reader != nullptr && reader->reliable) reader->reliable->probe(writer, now, outbox_);
+    if (reader == nullptr || !reader->reliable) return;
+    if (const auto status = reader->reliable->status(writer);
+        status && !status->is_stalled_by_probe)
+        reader->reliable->probe(writer, now, outbox_);
 }
 
 }  // namespace durability::participant

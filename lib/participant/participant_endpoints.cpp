@@ -358,8 +358,28 @@ void Participant::repeat_probes(MonoTime now) {
 
 // Some writers say nothing once everything is acknowledged; their process answers all the same.
 void Participant::ask(IngestReader& reader, const Guid& writer, MonoTime now) {
+    if (const auto status = reader.reliable->status(writer);
+        status && status->is_stalled_by_probe) {
+        probes_.at(writer).asks_process = true;
+        return sedp_.ask_for_writers(writer.prefix, now, outbox_);
+    }
     reader.reliable->probe(writer, now, outbox_);
     sedp_.ask(writer.prefix, outbox_);
+}
+
+// The process has shown that it still announces these writers. Their probes stay for a HEARTBEAT.
+void Participant::answer_probes_by_process(const GuidPrefix& process) {
+    for (auto& [writer, probe] : probes_) {
+        if (!probe.asks_process || writer.prefix != process || sedp_.lacks_writers_of(process))
+            continue;
+        const auto status = writer_status(writer);
+        if (!status || sedp_.find_writer(writer) == nullptr) continue;
+        probe.asks_process = false;
+        probe.again = MonoTime::max();
+        const SequenceRange held{std::max(status->announced_first, SequenceNumber{1}),
+                                 std::max(status->announced_last, status->received)};
+        events_.emplace_back(WriterAnswered{writer, held, true});
+    }
 }
 
 // A younger process has the owner's port, so the owner has died and no ICMP error will say so.

@@ -18,6 +18,7 @@ namespace durability::participant {
 struct WriterAnswered {
     Guid writer;
     SequenceRange held;
+    bool is_by_process{false};  // so `held` is what the writer has said earlier
 };
 
 // A writer that probe_writer() asked cannot answer: nobody listens where its process did.

@@ -13,6 +13,7 @@
 #include "model/sample.hpp"
 #include "model/sequence_number.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -62,6 +63,7 @@ class ReplayNumbers {
 
     // Gives out one that stands for no sample.
     SequenceNumber skip() { return last_ = next(last_); }
+    void skip_through(SequenceNumber number) { last_ = std::max(last_, number); }
 
     // What a number stands for; nothing for a number that was never used or stands for nothing.
     [[nodiscard]] std::optional<Arrival> find(SequenceNumber number) const;

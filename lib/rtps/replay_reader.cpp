@@ -77,6 +77,12 @@ void ReplayReader::go_on(SequenceNumber high) {
     begun_ = true;
     share_.extend(high);
     acked_ = next_send_ = next_load_ = next(high);
+    heartbeat_due_ = MonoTime::max();
+}
+
+void ReplayReader::set_position(SequenceNumber high) {
+    go_on(high);
+    begun_ = traits_.has_stored_position = false;
 }
 
 std::size_t ReplayReader::supersede(std::uint64_t instance,
@@ -361,6 +367,10 @@ void ReplayReader::repair_fragments(Loaded& loaded,
 }
 
 void ReplayReader::pump(const ReplayContext& context, MonoTime now, Outbox& out) {
+    if (asks_position() && now >= heartbeat_due_) {
+        put_heartbeat(SequenceNumber{0}, false, context, out);
+        repeat_heartbeat(now);
+    }
     if (!begun_) return;
     if (context.barrier != max_sequence_number) {
         // A HEARTBEAT or the numbers below the barrier would make it one of those in sync, which
@@ -646,6 +656,10 @@ void ReplayReader::send_heartbeat(const ReplayContext& context, MonoTime now, Ou
     polls_.add(partial != nullptr ? StreamPosition{partial->number, partial->fragments_sent + 1}
                                   : StreamPosition{next_send_},
                now);
+    repeat_heartbeat(now);
+}
+
+void ReplayReader::repeat_heartbeat(MonoTime now) {
     heartbeat_delay_ = heartbeat_delay_ == Duration{}
                            ? replay_pace::first_heartbeat_delay
                            : std::min(heartbeat_delay_ * 2, replay_pace::max_heartbeat_delay);

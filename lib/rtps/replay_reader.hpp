@@ -48,6 +48,8 @@ struct ReplayReaderTraits {
     bool catches_up{false};
     // The reader answers a HEARTBEAT only if it misses something (DisablePositiveACKs of Fast DDS).
     bool only_nacks{false};
+    // The reader may begin behind numbers that an earlier process has had, so it is asked first.
+    bool has_stored_position{false};
 };
 
 struct ReplayContext {
@@ -68,11 +70,19 @@ struct ReplayContext {
 class ReplayReader {
   public:
     ReplayReader(const Guid& guid, ReplayChannel channel, ReplayReaderTraits traits)
-        : guid_(guid), channel_(std::move(channel)), traits_(traits), pacer_(channel_.is_local()) {}
+        : guid_(guid), channel_(std::move(channel)), traits_(traits), pacer_(channel_.is_local()) {
+        if (asks_position()) heartbeat_due_ = MonoTime::min();
+    }
 
     [[nodiscard]] const Guid& guid() const { return guid_; }
     [[nodiscard]] const ReplayReaderTraits& traits() const { return traits_; }
     [[nodiscard]] bool begun() const { return begun_; }
+    // Empty HEARTBEATs ask the reader for its position, and it has not answered yet.
+    [[nodiscard]] bool asks_position() const {
+        return traits_.has_stored_position && traits_.reliable && !traits_.only_nacks && !begun_;
+    }
+    // The answer: the reader ignores the numbers up to `high`.
+    void set_position(SequenceNumber high);
     // Everything up to share_.high() is acknowledged (best-effort: sent).
     [[nodiscard]] bool complete() const { return settled() && share_.open().empty(); }
     // The same, up to what was left open.
@@ -230,6 +240,7 @@ class ReplayReader {
                        Outbox& out,
                        bool liveliness = false) const;
     void send_heartbeat(const ReplayContext& context, MonoTime now, Outbox& out);
+    void repeat_heartbeat(MonoTime now);
     void skip_shared_position(const ReplayContext& context, Outbox& out) const;
     void send_empty_heartbeat(const ReplayContext& context, Outbox& out) const;
     // Numbers from `in_flight` on are not lost, although they are requested.

@@ -81,6 +81,11 @@ bool ReplayWriter::is_matched(const Guid& reader) const {
     return index_.contains(reader);
 }
 
+bool ReplayWriter::asks_position(const Guid& reader) const {
+    const ReplayReader* const target = find(reader).reader;
+    return target != nullptr && target->asks_position();
+}
+
 std::vector<Guid> ReplayWriter::readers() const {
     std::vector<Guid> result;
     for (const auto& [guid, place] : index_)
@@ -361,6 +366,7 @@ bool ReplayWriter::held(const Process& process, const ReplayReader& reader, Mono
 }
 
 void ReplayWriter::pump(Process& process, ReplayReader& reader, MonoTime now, Outbox& out) {
+    if (reader.asks_position()) return reader.pump(context(process, reader), now, out);
     if (!reader.begun() || held(process, reader, now)) return;
     const bool was_settled = reader.settled();
     process.contacted = true;
@@ -375,7 +381,15 @@ void ReplayWriter::on_acknack(const Guid& reader,
     const auto [process, target] = find(reader);
     if (target == nullptr) return;
     // Cyclone DDS sets the final flag in every ACKNACK but the pre-emptive one.
-    if (acknack.final || acknack.state.base.value > 1) process->confirmed = true;
+    const bool is_answer = acknack.final || acknack.state.base.value > 1;
+    if (is_answer) process->confirmed = true;
+    // Half of the numbers stay, whatever a reader claims.
+    if (is_answer && target->asks_position() &&
+        acknack.state.base.value < max_sequence_number.value / 2) {
+        const SequenceNumber had = std::max(previous(acknack.state.base), SequenceNumber{0});
+        process->numbers.skip_through(had);
+        target->set_position(had);
+    }
     target->note_position(acknack.state);
     if (held(*process, *target, now)) return;
     const bool was_settled = target->settled();

@@ -84,6 +84,8 @@ class ReplayWriter {
     // a writer for old, however long that was lost.
     void forget_process(const GuidPrefix& process, bool may_return);
     [[nodiscard]] bool is_matched(const Guid& reader) const;
+    // See ReplayReader::asks_position(). Numbers for such a reader should wait.
+    [[nodiscard]] bool asks_position(const Guid& reader) const;
     [[nodiscard]] std::vector<Guid> readers() const;
     // A process of which any reader has been shown a HEARTBEAT: readers that do not ask for history
     // can no longer be given any (fact sheet 4.4).

@@ -380,6 +380,7 @@ std::optional<WriterStatus> StatefulReader::status(const Guid& writer) const {
     status.held = proxy.ahead_count();
     status.lost = proxy.lost();
     status.heartbeat_seen = proxy.heartbeat_seen();
+    status.is_stalled_by_probe = is_stalled_by_probe(known->second);
     status.numbering_restarted = proxy.numbering_restarted();
     return status;
 }

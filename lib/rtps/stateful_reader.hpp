@@ -72,6 +72,8 @@ struct MatchOptions {
     bool expects_resume{false};
     // The writer has just written `resume_after`, so an earlier HEARTBEAT may still be on its way.
     bool has_just_written{false};
+    // So many samples the writer is assumed to hold, until its first HEARTBEAT.
+    std::uint64_t assumed_history{0};
 };
 
 struct WriterStatus {
@@ -89,6 +91,8 @@ struct WriterStatus {
     std::uint64_t dropped{0};   // refused by a limit; asked for again
     std::uint64_t requests{0};  // ACKNACK and NACK_FRAG that asked for something
     bool heartbeat_seen{false};
+    // probe() would block the writer's process (fact sheet 6.2).
+    bool is_stalled_by_probe{false};
     // The writer numbers its samples from the start again: match it anew with
     // resume_after 0.
     bool numbering_restarted{false};
@@ -284,6 +288,7 @@ class StatefulReader {
                         const wire::FragmentNumberSet& missing,
                         Outbox& outbox);
     void send_preemptive(Writer& writer, Outbox& outbox);
+    [[nodiscard]] static bool is_stalled_by_probe(const Writer& writer);
     void tick_writer(Writer& writer,
                      MonoTime now,
                      Outbox& outbox,

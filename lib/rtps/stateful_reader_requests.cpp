@@ -119,6 +119,17 @@ void StatefulReader::send_acknack(Writer& writer, const Plan& plan, MonoTime now
     if (!plan.asks_nothing()) note_request(writer, plan, now);
 }
 
+// For a base of 0, Fast DDS searches its history once for each acknowledged sample.
+bool StatefulReader::is_stalled_by_probe(const Writer& writer) {
+    constexpr std::int64_t most_samples = 2'000;
+    if (writer.destination == nullptr || writer.destination->vendor != vendor::eprosima)
+        return false;
+    const auto& proxy = writer.proxy;
+    if (!proxy.heartbeat_seen())
+        return std::cmp_greater(writer.options.assumed_history, most_samples);
+    return proxy.committed().value - proxy.announced_first().value >= most_samples;
+}
+
 void StatefulReader::probe(const Guid& writer, MonoTime now, Outbox& outbox) {
     Writer* known = find(writer);
     if (known == nullptr) return;
@@ -218,7 +229,8 @@ void StatefulReader::send_preemptive(Writer& writer, Outbox& outbox) {
         acknack.state.base = committed;
         acknack.state.insert(committed);
         // Fast DDS ignores a request for what it has had acknowledged.
-        if (writer.destination != nullptr && writer.destination->vendor == vendor::eprosima) {
+        if (writer.destination != nullptr && writer.destination->vendor == vendor::eprosima &&
+            !is_stalled_by_probe(writer)) {
             acknack.state = {};
             acknack.state.base = first_base(writer.destination);
         }

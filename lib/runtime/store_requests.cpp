@@ -1,6 +1,7 @@
 #include "runtime/store_requests.hpp"
 
 #include "types/topic_keys.hpp"
+#include "types/type_identity.hpp"
 
 #include <fmt/format.h>
 
@@ -123,6 +124,9 @@ void StoreRequests::purge(PurgeRequest request, PurgeDone done) {
         for (const store::GroupStatus& group : status->groups) {
             if (group.meta.key.topic != request.topic) continue;
             ++sum->groups;
+            if (request.only_old_types &&
+                !store::has_successor(group, status->groups, types::have_other_type))
+                continue;
             sum->damaged_files += group.damaged_files;
             sum->keyed = sum->keyed || group.meta.key.keyed;
             sum->writer_known =
@@ -145,6 +149,7 @@ void StoreRequests::purge(PurgeRequest request, PurgeDone done) {
         };
         round->done = [this, request, sum, done](const Status& purged) {
             if (!purged) return done(tl::unexpected(purged.error()));
+            if (request.only_old_types) return done(*sum);
             purge_versions(request, *sum, done);
         };
         ask_groups(round);

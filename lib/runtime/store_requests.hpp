@@ -26,6 +26,7 @@ struct PurgeRequest {
     std::optional<KeyHash> instance;
     bool dry_run{false};
     bool purges_pins{false};
+    bool only_old_types{false};  // and no versions
     // By source: what living publishers hold themselves, from that number on.
     std::map<Guid, SequenceNumber> latched{};
 };

@@ -138,6 +138,10 @@ void DomainService::complete(store::Completion completion, Now now) {
         on_won(*won, now);
     } else if (const auto* purged = std::get_if<store::GroupPurged>(&completion)) {
         on_purged(*purged);
+    } else if (const auto* checked = std::get_if<store::HistoryChecked>(&completion)) {
+        questions_->on_checked(*checked);
+    } else if (const auto* version = std::get_if<store::VersionDropped>(&completion)) {
+        ingest_->concerns().on_version_dropped(*version);
     } else if (auto* event = std::get_if<store::StoreEvent>(&completion)) {
         on_store_event(std::move(event->event), now);
     }

@@ -220,7 +220,7 @@ Result<std::uint64_t> DomainService::dismiss(const std::string& topic, MonoTime 
     if (phase_ == Phase::ended)
         return fail(Errc::unavailable, "the domain is restarting; try again");
     backup_->dismiss(topic, now);
-    return ingest_->losses().dismiss(topic);
+    return ingest_->losses().dismiss(topic) + ingest_->concerns().dismiss(topic);
 }
 
 void DomainService::start_sync(Now now) {

@@ -136,7 +136,7 @@ class DomainService {
     // See DaemonCopies::set_fleet_topics().
     void set_fleet_topics(const FleetTopics& topics);
     [[nodiscard]] BackupWatch& backup() { return *backup_; }
-    // See LossTable::dismiss() and BackupWatch::dismiss().
+    // See dismiss() of LossTable, ConcernTable and BackupWatch.
     [[nodiscard]] Result<std::uint64_t> dismiss(const std::string& topic, MonoTime now);
     // Starts the rule's `hold`, unless a reader has done so.
     void start_hold(const std::string& topic, Now now);

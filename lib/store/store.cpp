@@ -9,6 +9,7 @@
 #include "store/operations/write_retry.hpp"
 #include "store/operations/writer_clone.hpp"
 #include "store/read/describe.hpp"
+#include "store/read/history_check.hpp"
 #include "store/read/map_versions.hpp"
 #include "store/read/topics.hpp"
 #include "store/recovery/loaded_store.hpp"
@@ -102,6 +103,9 @@ struct Store::Impl : LoadedStore {
             committer.save_record(
                 withheld_purge_record(groups[command.group]->meta.key.topic, purge), out);
         }
+        if (is_operators && !command.source_writer && !command.instance &&
+            groups.contains(command.group))
+            saver.cancel_refused(groups[command.group]->meta.key.topic);
         lifecycle.purge(command, out);
     }
     void execute(const Append& command, Out& out) { writers.append(command.batch, out); }
@@ -121,6 +125,9 @@ struct Store::Impl : LoadedStore {
     void execute(const ReadSamples& command, Out& out) { out.push_back(reader.read(command, out)); }
     void execute(const ListInstances& command, Out& out) {
         out.push_back(reader.list_instances(command, out));
+    }
+    void execute(const CheckHistory& command, Out& out) {
+        out.push_back(check_history(context, command, !recovery.unread_folders().empty()));
     }
     void execute(const CompactGroup& command, Out& out) {
         out.push_back(compactor.compact(command));
@@ -206,6 +213,21 @@ struct Store::Impl : LoadedStore {
         mover.retry_failed();
         quota.offer_space(out);
     }
+    // By topic, why its versions or the folders of a put cannot be written.
+    [[nodiscard]] std::map<std::string, Error> refusals() const {
+        std::map<std::string, Error> errors = saver.refusals();
+        errors.merge(puts.refusals());
+        return errors;
+    }
+    void retry_all(Out& out) {
+        saver.retry();
+        puts.retry();
+        retry.request(out);
+    }
+    // Whether the group's checkpoint and logs must stay as they are.
+    [[nodiscard]] bool is_held(const Group& group) const {
+        return saver.holds(group) || group.is_being_replaced;
+    }
     [[nodiscard]] Inventory inventory() const {
         Inventory result = inventory_of(context, records);
         result.has_unread_folders = recovery.has_unread_folders();
@@ -221,6 +243,7 @@ struct Store::Impl : LoadedStore {
             result.map_versions = list_map_versions(context, versions);
             result.damaged_versions = list_damaged_versions(context, versions);
             result.disk_space = quota.disk_space();
+            result.concerns = concerns_of(refusals(), recovery.unread_folders());
         }
         result.failed_syncs = committer.failed_syncs();
         result.compactions = compactor.compactions();
@@ -270,7 +293,8 @@ struct Store::Impl : LoadedStore {
         keeper.add_work(job);
         compactor.add_slice_sync(job);
         add_migration_step(job);
-        retry.add_retried_groups(job, out);
+        retry.add_retried_groups(
+            job, [this](const Group& group) { return is_held(group); }, out);
         committer.complete_job(job, all, out);
         // At the end of a job the folders are looked at.
         if (!job.is_empty()) return job;
@@ -305,7 +329,7 @@ struct Store::Impl : LoadedStore {
         chores.checkpoint_for_rollback();
         clock.save();
         committer.close_write_ahead_log();
-        retry.request(out);
+        retry_all(out);
         writer.mark_all_dirty();
         // A job may leave work for the next.
         constexpr int most_rounds = 8;
@@ -340,11 +364,19 @@ struct Store::Impl : LoadedStore {
     }
 
     void add_group_work(SyncWork& job, Out& out) {
+        const std::map<std::string, Error> refused = refusals();
         for (const GroupHandle handle : groups.with_work()) {
             Group& group = *groups[handle];
+            // The work stays scheduled, but nobody waits for a disk that refuses.
+            if (const auto error = refused.find(group.meta.key.topic); error != refused.end()) {
+                for (const GroupWork::Answer& answer : std::exchange(group.work.answers, {}))
+                    answer(tl::unexpected(error->second), out);
+            }
+            if (is_held(group) && group.work.make_folder &&
+                (!group.is_degraded() || group.is_healing()))
+                job.chores.push_back(chores.plan_folder(group));
             // WriteRetry plans the work of a group that is healing.
-            if (group.is_healing() || !segments.may_drop_frames(group) || saver.holds(group))
-                continue;
+            if (group.is_healing() || !segments.may_drop_frames(group) || is_held(group)) continue;
             committer.add_files_of(job, group, out);
             // A file that cannot be opened has degraded the group by now.
             if (segments.may_drop_frames(group)) job.chores.push_back(chores.plan(group));
@@ -465,11 +497,11 @@ void Store::end_sync(SyncJob job, std::vector<Completion>& out) {
 
 bool Store::degraded() const {
     return impl_->lock.is_lost() || impl_->records.on_hold() ||
-           !impl_->health.degraded_groups().empty();
+           !impl_->health.degraded_groups().empty() || !impl_->refusals().empty();
 }
 
 void Store::retry(std::vector<Completion>& out) {
-    impl_->retry.request(out);
+    impl_->retry_all(out);
 }
 
 bool Store::work_due() const {

@@ -177,13 +177,16 @@ std::optional<Buffer> KeyPlan::key_of_hash(const KeyHash& hash, const HashRule& 
 
 InstanceKey KeyPlan::identify(ByteView serialized_key) const {
     const std::uint64_t tag = fits_key_hash() ? 0 : tag_of(serialized_key);
-    if (HashRule plain = program_->names; plain.md5_by == HashRule::Measure::always) {
+    const HashRule& names = program_->names;
+    if (names == HashRule{}) return {tag == 0 ? padded(serialized_key) : md5(serialized_key), tag};
+    InstanceKey key{key_hash_by(serialized_key, names), tag};
+    if (HashRule plain = names; plain.md5_by == HashRule::Measure::always) {
         plain.md5_by = HashRule::Measure::maximum;
-        return alias_of({key_hash_by(serialized_key, plain), tag},
-                        key_hash_by(serialized_key, program_->names));
+        key.tag = protected_tag({key_hash_by(serialized_key, plain), tag}, key.hash);
     }
-    if (program_->names != HashRule{}) return {key_hash_by(serialized_key, program_->names), tag};
-    return {tag == 0 ? padded(serialized_key) : md5(serialized_key), tag};
+    if (const KeyHash common = key_hash_by(serialized_key, {}); common != key.hash)
+        key.alias = fold({common});
+    return key;
 }
 
 KeyHash KeyPlan::key_hash_by(ByteView serialized_key, const HashRule& rule) const {

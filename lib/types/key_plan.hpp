@@ -76,7 +76,8 @@ class KeyPlan {
                                                     const HashRule& rule) const;
 
     // The name of the instance: its key hash, which is the key itself where keys of the type never
-    // exceed 16 octets, else an MD5, with a tag that tells two keys of one MD5 apart.
+    // exceed 16 octets, else an MD5, with a tag that tells two keys of one MD5 apart. Under another
+    // HashRule than the default, the alias stands for the default's hash.
     [[nodiscard]] InstanceKey identify(ByteView serialized_key) const;
     // The hash a peer has for it.
     [[nodiscard]] KeyHash key_hash_by(ByteView serialized_key, const HashRule& rule) const;

@@ -52,7 +52,8 @@ std::optional<Buffer> serialized_key(const KeyPlan& plan, PayloadKind kind, Byte
 }
 
 std::optional<InstanceKey> find_key(const KeyPlan& plan, const SampleMeta& meta, ByteView payload) {
-    const auto key = serialized_key(plan, meta.payload_kind, payload);
+    auto key = serialized_key(plan, meta.payload_kind, payload);
+    if (!key && meta.key) key = plan.key_of_hash(meta.key->hash);
     if (!key) return meta.key;
     return plan.identify(*key);
 }

@@ -41,8 +41,8 @@ inline constexpr std::uint64_t unlimited = std::numeric_limits<std::uint64_t>::m
 struct Contract {
     ContractHistory history{ContractHistory::keep_last};
     std::uint64_t depth{1};
-    std::uint64_t max_samples{10'000};
-    std::uint64_t max_instances{10'000};
+    std::uint64_t max_samples{unlimited};
+    std::uint64_t max_instances{unlimited};
     std::uint64_t max_samples_per_instance{unlimited};
     std::chrono::nanoseconds cleanup_delay{std::chrono::nanoseconds::max()};  // max(): infinite
     ContractScope scope{ContractScope::topic};

@@ -6,6 +6,7 @@
 #include "service/ingest/ingest.hpp"
 #include "service/replay/replay.hpp"
 #include "service/replication/replication.hpp"
+#include "service/rules/observed_groups.hpp"
 #include "service/rules/topic_kind.hpp"
 #include "service/topics/topic_manager.hpp"
 
@@ -20,11 +21,23 @@ constexpr std::string_view verdict_unable = "unable";
 // The network can deliver a HEARTBEAT from before the last write behind the question.
 constexpr int heartbeats_for_answer = 2;
 
-// Whether samples for the reader are stored, but the rules or DDS Security keep them back.
-bool has_dormant_samples(const TopicManager& topics, const discovery::EndpointData& reader) {
-    return std::ranges::any_of(topics.dormant(), [&](const auto& entry) {
-        return entry.first.topic == reader.topic && entry.first.type == reader.type;
-    });
+// By the announcements. Only the reader's process can tell whether the types are assignable.
+bool is_of_other_type(const GroupMeta& meta, const discovery::EndpointData& reader) {
+    return meta.key.type != reader.type || meta.key.keyed != reader.is_keyed() ||
+           types::have_other_type_id(meta.qos, reader.qos) ||
+           types::have_other_type_hash(meta.qos, reader.qos);
+}
+
+// Adds a group that serves the reader nothing. Another partition, or what is confined to this host,
+// has other data, which a reader outside neither misses nor replaces.
+void add_unserved(const GroupMeta& meta,
+                  const discovery::EndpointData& reader,
+                  const Location& location,
+                  store::CheckHistory& check) {
+    if (!discovery::partitions_match(meta.key.partitions, reader.qos.partitions) ||
+        (meta.key.stays_on_host && !location.is_local))
+        return;
+    (is_of_other_type(meta, reader) ? check.other_type : check.other_qos).push_back(meta.key);
 }
 
 }  // namespace
@@ -67,7 +80,9 @@ void ClientQuestions::on_ingest_event(const participant::ParticipantEvent& event
         forget(lost->guid);
     } else if (const auto* answered = std::get_if<participant::WriterAnswered>(&event)) {
         const auto open = open_.find(answered->writer);
-        if (open == open_.end() || open->second.probed == MonoTime::min()) return;
+        if (open == open_.end() || open->second.probed == MonoTime::min() ||
+            answered->is_by_process)
+            return;
         Question& question = open->second;
         ++question.heartbeats;
         question.probed = MonoTime::min();
@@ -96,6 +111,10 @@ std::string_view ClientQuestions::judge_writer(const Guid& guid, Question& quest
     const auto status = parts_.ingest_side.writer_status(guid);
     if (group == nullptr || !status) return {};
     if (question.heartbeats < heartbeats_for_answer) {
+        // No HEARTBEAT will come, but the writer knows that each reader that it has matched has
+        // all.
+        if (status->is_stalled_by_probe && discovery::is_acknowledged(group->writers.at(guid).data))
+            return verdict_partial;
         // The probe repeats by itself, unless the writer is matched anew.
         if (now >= after(question.probed, Timing::progress)) {
             question.probed = now;
@@ -113,44 +132,89 @@ std::string_view ClientQuestions::judge_writer(const Guid& guid, Question& quest
     return has_gap ? verdict_partial : verdict_complete;
 }
 
-std::string_view ClientQuestions::judge_reader(const Guid& guid,
-                                               const Question& question,
-                                               MonoTime now) {
-    const discovery::EndpointData* const reader = parts_.replay_side.sedp().find_reader(guid);
-    if (reader == nullptr) return {};
+bool ClientQuestions::is_ready_for(const discovery::EndpointData& reader,
+                                   const Question& question,
+                                   MonoTime now) {
     // A daemon with an empty store may not have discovered the one that has the data.
     if (const MonoTime acquainted = after(started_, Timing::peer_announcement); now < acquainted) {
         due_ = std::min(due_, acquainted);
-        return {};
+        return false;
     }
     const auto is_unready = [](const ServedGroup* group) {
         return group->state != ServedGroup::State::open || !group->types.settled;
     };
-    const Location location = discovery::location_of(parts_.replay_side.spdp(), *reader);
+    const Location location = discovery::location_of(parts_.replay_side.spdp(), reader);
     if ((location.is_confined && !location.is_local) ||
-        replication_.may_have_more(*reader, question.asked) ||
-        std::ranges::any_of(parts_.context.groups.of_topic(reader->topic), is_unready))
-        return {};
+        replication_.may_have_more(reader, question.asked) ||
+        std::ranges::any_of(parts_.context.groups.of_topic(reader.topic), is_unready))
+        return false;
     // A reader that is older than the daemon seems confined until its next multicast.
     if (const MonoTime heard = after(started_, Timing::periodic_repair);
         location.is_confined && now < heard) {
         due_ = std::min(due_, heard);
-        return {};
+        return false;
     }
-    for (const auto& [source, writer] : match_reports_) {
-        if (writer.topic == reader->topic) parts_.replay.on_delivery_report(writer, {});
-    }
-    bool is_pending = parts_.replay.deliveries().refused().contains(guid);
-    bool is_unable = has_dormant_samples(parts_.topics, *reader) ||
-                     parts_.context.access.denial(group_key(*reader)).has_value();
-    for (const DeliveryTable::Match& match : parts_.replay.deliveries().of_reader(guid)) {
+    return true;
+}
+
+HistoryAnswer ClientQuestions::request_history(const discovery::EndpointData& reader,
+                                               store::CheckHistory& check,
+                                               MonoTime now) {
+    const DeliveryTable& deliveries = parts_.replay.deliveries();
+    bool is_pending = deliveries.refused().contains(reader.guid);
+    bool is_unable = false;
+    const Location location = discovery::location_of(parts_.replay_side.spdp(), reader);
+    for (const ServedGroup* group : parts_.context.groups.of_topic(reader.topic)) {
+        const EntityId writer = group->replay.guid.entity;
+        const Delivery* const delivery = deliveries.find(writer, reader.guid);
+        const LateReader* const late = delivery ? &delivery->readers().at(reader.guid) : nullptr;
+        const MonoTime refused =
+            late && late->types_may_differ ? late->refuses_type_from : MonoTime::max();
+        // Without a type id the replay writer matches by name, and the reader drops the samples.
+        if (late == nullptr || now >= refused ||
+            (group->replay.qos.type_information.empty() && is_of_other_type(group->meta, reader)) ||
+            late->has_other_type) {
+            if (!is_observed(*group)) add_unserved(group->meta, reader, location, check);
+            continue;
+        }
+        due_ = std::min(due_, refused);
+        check.readable.push_back(group->meta.key);
         const HistoryAnswer answer =
-            parts_.replay.request_history(match.key.writer, guid, {question.ticket});
+            parts_.replay.request_history(writer, reader.guid, {check.ticket});
         is_pending = is_pending || answer == HistoryAnswer::pending;
         is_unable = is_unable || answer == HistoryAnswer::unable;
     }
-    if (is_pending) return {};
-    return is_unable ? verdict_unable : verdict_complete;
+    // The rules or DDS Security keep these back.
+    for (const auto& [key, meta] : parts_.topics.dormant()) {
+        if (key.topic == reader.topic) add_unserved(meta, reader, location, check);
+    }
+    if (is_pending) return HistoryAnswer::pending;
+    return is_unable ? HistoryAnswer::unable : HistoryAnswer::complete;
+}
+
+std::string_view ClientQuestions::judge_reader(const Guid& guid, Question& question, MonoTime now) {
+    const discovery::EndpointData* const reader = parts_.replay_side.sedp().find_reader(guid);
+    if (reader == nullptr || !is_ready_for(*reader, question, now)) return {};
+    for (const auto& [source, writer] : match_reports_) {
+        if (writer.topic == reader->topic) parts_.replay.on_delivery_report(writer, {});
+    }
+    store::CheckHistory check{question.ticket};
+    const HistoryAnswer answer = request_history(*reader, check, now);
+    if (answer == HistoryAnswer::pending) return {};
+    if (answer == HistoryAnswer::unable || parts_.context.access.denial(group_key(*reader)))
+        return verdict_unable;
+    if (!std::exchange(question.is_checked, true))
+        parts_.context.commands.emplace_back(std::move(check));
+    if (!question.is_whole) return {};
+    return *question.is_whole ? verdict_complete : verdict_unable;
+}
+
+void ClientQuestions::on_checked(const store::HistoryChecked& checked) {
+    for (auto& [guid, question] : open_) {
+        if (question.ticket != checked.ticket) continue;
+        question.is_whole = checked.is_whole;
+        due_ = MonoTime::min();
+    }
 }
 
 void ClientQuestions::tick(MonoTime now) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "service/clients/answer_board.hpp"
+#include "service/replay/history_request.hpp"
 #include "service/replication/parts.hpp"
 
 #include <map>
@@ -21,6 +22,7 @@ class ClientQuestions {
 
     void on_ingest_event(const participant::ParticipantEvent& event, MonoTime now);
     void on_replay_event(const participant::ParticipantEvent& event, MonoTime now);
+    void on_checked(const store::HistoryChecked& checked);
     // Once per turn, when the stored groups are open.
     void tick(MonoTime now);
     [[nodiscard]] MonoTime next_deadline() const { return due_; }
@@ -34,6 +36,9 @@ class ClientQuestions {
         int heartbeats{0};
         SequenceNumber last{};
         MonoTime probed{MonoTime::min()};
+        // Of a reader: whether the store was asked if the reader has everything, and its answer.
+        bool is_checked{false};
+        std::optional<bool> is_whole{};
     };
     // Returns whether the endpoint has a new question.
     bool note(const discovery::EndpointData& endpoint, MonoTime now);
@@ -42,8 +47,14 @@ class ClientQuestions {
     void forget(const Guid& endpoint);
     // Both return the verdict. Empty: there is none yet.
     [[nodiscard]] std::string_view judge_writer(const Guid& guid, Question& question, MonoTime now);
-    [[nodiscard]] std::string_view judge_reader(const Guid& guid,
-                                                const Question& question,
+    [[nodiscard]] std::string_view judge_reader(const Guid& guid, Question& question, MonoTime now);
+    // Whether the daemon knows all groups that the reader may be owed samples of.
+    [[nodiscard]] bool is_ready_for(const discovery::EndpointData& reader,
+                                    const Question& question,
+                                    MonoTime now);
+    // Has the reader's deliveries send everything. Adds their groups to `check`.
+    [[nodiscard]] HistoryAnswer request_history(const discovery::EndpointData& reader,
+                                                store::CheckHistory& check,
                                                 MonoTime now);
 
     DomainParts parts_;

@@ -20,6 +20,10 @@ std::int32_t replay_depth(const GroupMeta& meta) {
                                contract.scope == ContractScope::topic &&
                                meta.key.durability != DurabilityKind::transient_local;
     std::uint64_t depth = has_one_depth ? contract.depth : contract.max_samples;
+    // Subscribers add up the depths of their publishers, and may allocate that many samples.
+    constexpr std::uint64_t generous_depth = 10'000;
+    if (depth == unlimited && contract.history == ContractHistory::keep_last)
+        depth = std::max(contract.depth, generous_depth);
     if (contract.scope != ContractScope::topic) depth = std::max(depth, Limits{}.retired_writers);
     return static_cast<std::int32_t>(
         std::clamp<std::uint64_t>(depth, 1, std::numeric_limits<std::int32_t>::max()));
@@ -132,22 +136,9 @@ GroupKey group_key(const discovery::EndpointData& writer) {
     return key;
 }
 
-Buffer type_hash_in(const Buffer& said) {
-    constexpr std::string_view entry = "typehash=";
-    const auto begin = std::search(said.begin(), said.end(), entry.begin(), entry.end());
-    const auto end = std::find(begin, said.end(), ';');
-    return end == said.end() ? Buffer{} : Buffer(begin, end + 1);
-}
-
-bool have_other_type_hash(const EndpointQos& one, const EndpointQos& other) {
-    const Buffer left = type_hash_in(one.user_data);
-    const Buffer right = type_hash_in(other.user_data);
-    return !left.empty() && !right.empty() && left != right;
-}
-
 Buffer own_user_data(const GroupMeta& meta) {
     const Buffer& said = meta.qos.user_data;
-    return ros_topic_of_dds(meta.key.topic) ? type_hash_in(said) : said;
+    return ros_topic_of_dds(meta.key.topic) ? types::type_hash_in(said) : said;
 }
 
 discovery::EndpointData replay_announcement(const GroupMeta& meta) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "types/key_plan.hpp"
+#include "types/type_identity.hpp"
 #include "types/type_information.hpp"
 #include "types/type_library.hpp"
 
@@ -169,7 +170,8 @@ struct ServedGroup {
     WallTime last_written_in_run{WallTime::min()};  // the same without that estimate
     // Without a key: the source of the last value, and when that was written at the earliest.
     std::pair<Guid, MonoTime> last_value{{}, MonoTime::min()};
-    bool has_data{false};  // a writer has shown that it has samples, stored or not
+    bool has_unread_files{false};  // see store::OpenedGroup
+    bool has_data{false};          // a writer has shown that it has samples, stored or not
     // A reader of the topic is being served that must hear of what living writers write meanwhile.
     bool is_minded{false};
     bool lacks_newest{false};   // that was larger than sample_limit()
@@ -246,11 +248,6 @@ class ServedGroups {
     std::unordered_map<Guid, ServedGroup*> writers_;
 };
 
-// ROS 2 looks for the hash of the type in USER_DATA. The other entries that its writers have there
-// promise what we do not do. Empty when there is none.
-[[nodiscard]] Buffer type_hash_in(const Buffer& user_data);
-// Whether both endpoints announce a ROS 2 type hash, and the two differ.
-[[nodiscard]] bool have_other_type_hash(const EndpointQos& one, const EndpointQos& other);
 // What an endpoint of ours says in USER_DATA for such a writer.
 [[nodiscard]] Buffer own_user_data(const GroupMeta& meta);
 // The group a writer belongs to (semantics.md, section 2), its type's description aside. The writer

@@ -45,6 +45,10 @@ struct Timing {
     static constexpr Duration first_repair = Milliseconds{400};
     // A writer may take this many times as long as the daemon to discover a reader.
     static constexpr int discovery_margin = 8;
+    // For a process that knows a writer of another type id to look that type up and match. That
+    // includes a second ACKNACK, which Cyclone DDS sends after 1 s. A history without an assignable
+    // type's samples; the interop test "a reader of a changed type".
+    static constexpr Duration type_agreement = Milliseconds{2'000};
     // For a participant that has just started to create its writers. An old value after a new
     // one; no_harm_test.
     static constexpr Duration newcomer_writers = Milliseconds{100};

@@ -1,6 +1,6 @@
 #include "service/ingest/admission.hpp"
 
-#include "types/type_information.hpp"
+#include "types/type_identity.hpp"
 
 #include "base/byte_writer.hpp"
 #include "discovery/endpoint_location.hpp"
@@ -27,7 +27,7 @@ Buffer offer_of(const EndpointQos& qos, bool disable_positive_acks) {
     out.u8(static_cast<std::uint8_t>(qos.liveliness.kind));
     out.u8(static_cast<std::uint8_t>(qos.destination_order));
     if (disable_positive_acks) out.u8(1);
-    out.bytes(type_hash_in(qos.user_data));
+    out.bytes(types::type_hash_in(qos.user_data));
     return offer;
 }
 
@@ -35,12 +35,6 @@ Buffer offer_of(const EndpointQos& qos, bool disable_positive_acks) {
 
 Buffer offer_of_group(const GroupMeta& meta) {
     return offer_of(meta.qos, meta.disable_positive_acks);
-}
-
-Buffer type_hash_of(const EndpointQos& qos) {
-    const auto information = types::decode_type_information(qos.type_information);
-    if (!information || !information->minimal) return {};
-    return {information->minimal->hash.begin(), information->minimal->hash.end()};
 }
 
 // A reader may match one writer of a topic and not another. So a writer whose type description or
@@ -66,15 +60,15 @@ GroupKey Admission::key_for(const discovery::EndpointData& writer,
     // A recorded writer stays in its group, or its samples would be stored twice.
     key.stays_on_host =
         is_confined.value_or(sources_.location_of(writer, spdp_).is_confined) && !is_member();
-    split_by(&GroupKey::type_hash, type_hash_of(writer.qos), [](const GroupMeta& meta) {
-        return type_hash_of(meta.qos);
+    split_by(&GroupKey::type_hash, types::type_hash_of(writer.qos), [](const GroupMeta& meta) {
+        return types::type_hash_of(meta.qos);
     });
     for (const ServedGroup* group : context_.groups.of_topic(key.topic)) {
         GroupKey with_offer = key;
         with_offer.offer = group->meta.key.offer;
         // A persistence GUID outlives a change of the type.
         if (with_offer == group->meta.key && group->knows(writer) &&
-            !have_other_type_hash(group->meta.qos, writer.qos))
+            !types::have_other_type_hash(group->meta.qos, writer.qos))
             return with_offer;
     }
     split_by(&GroupKey::offer, offer_of(writer.qos, writer.disable_positive_acks), offer_of_group);

@@ -15,8 +15,6 @@
 
 namespace durability::service {
 
-// See GroupKey::type_hash. Empty: the writer does not describe its type.
-[[nodiscard]] Buffer type_hash_of(const EndpointQos& qos);
 // See GroupKey::offer.
 [[nodiscard]] Buffer offer_of_group(const GroupMeta& meta);
 

@@ -106,8 +106,11 @@ void GroupOpener::ask_store(ServedGroup& group, GroupMeta meta) {
     readers_.reserve(group);
     group.ticket = context_.next_ticket();
     asked_.emplace(group.ticket, group.meta.key);
-    context_.commands.emplace_back(store::OpenGroup{
-        group.ticket, std::move(meta), flush_of(group.rule), versions_of(group.rule)});
+    context_.commands.emplace_back(store::OpenGroup{group.ticket,
+                                                    std::move(meta),
+                                                    flush_of(group.rule),
+                                                    versions_of(group.rule),
+                                                    losses_.unconfirmed(group.meta.key)});
 }
 
 ServedGroup* GroupOpener::on_group_opened(const store::GroupOpened& opened, Now now) {
@@ -123,6 +126,7 @@ ServedGroup* GroupOpener::on_group_opened(const store::GroupOpened& opened, Now 
         return nullptr;
     }
     group.problem.clear();
+    group.has_unread_files = opened.result->has_unread_files;
     if (group.state == ServedGroup::State::open) {
         group.meta.contract = opened.result->meta.contract;
         group.meta.contract_source = opened.result->meta.contract_source;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "service/core/context.hpp"
+#include "service/ingest/loss_table.hpp"
 #include "service/ingest/reader_table.hpp"
 #include "service/rules/contract_resolver.hpp"
 
@@ -12,7 +13,8 @@ namespace durability::service {
 
 class GroupOpener {
   public:
-    GroupOpener(Context& context, ReaderTable& readers) : context_(context), readers_(readers) {}
+    GroupOpener(Context& context, ReaderTable& readers, const LossTable& losses)
+        : context_(context), readers_(readers), losses_(losses) {}
 
     // Does nothing for a group that is served, and reports when limits.served_groups is reached.
     void open(GroupMeta meta, ServedGroup::Origin origin, Now now);
@@ -48,6 +50,7 @@ class GroupOpener {
 
     Context& context_;
     ReaderTable& readers_;
+    const LossTable& losses_;
     std::unordered_map<std::uint64_t, GroupKey> asked_;  // by ticket
     MonoTime retry_due_{MonoTime::max()};
 };

@@ -22,6 +22,7 @@ Ingest::Ingest(Context& context,
       publishers_(publishers),
       relayed_(context),
       losses_(context, publishers.sources()),
+      concerns_(context),
       gate_([this, &context](const Guid& writer) {
           if (readers_.marks().delays(writer)) return true;
           const ServedGroup* group = context.groups.of_writer(writer);
@@ -32,7 +33,7 @@ Ingest::Ingest(Context& context,
       readers_(context, participant),
       standby_(participant, readers_),
       streams_(context, participant, admission_, readers_),
-      opener_(context, readers_),
+      opener_(context, readers_, losses_),
       recorder_(context, participant, publishers, relayed_, losses_),
       moves_(context, publishers.sources()),
       writers_(
@@ -81,6 +82,7 @@ void Ingest::on_writer_found(const discovery::EndpointData& writer, Now now) {
     source.was_refused = was_refused;
     if (group->state != ServedGroup::State::open) return;
     opener_.report_conflict(*group, source, now);
+    concerns_.on_writer(*group, writer.qos);
     writers_.attach(*group, source, now);
 }
 
@@ -324,11 +326,13 @@ ServedGroup* Ingest::on_group_opened(const store::GroupOpened& opened, Now now) 
     if (!opened.result) writers_.drop_held_of_failed_groups();
     if (group == nullptr) return nullptr;
     publishers_.on_group_opened(*group, *opened.result);
+    losses_.on_found(*opened.result);
     losses_.restore_missed(*group, *opened.result, now);
     writers_.owners().add_group(*group, now);
     if (!group->authors.empty()) group->last_written = now.wall;
     for (auto& [guid, writer] : group->writers) {
         opener_.report_conflict(*group, writer, now);
+        concerns_.on_writer(*group, writer.data.qos);
         writers_.attach(*group, writer, now);
     }
     read_daemons(group->meta.key.topic, now);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "service/ingest/admission.hpp"
+#include "service/ingest/concern_table.hpp"
 #include "service/ingest/group_opener.hpp"
 #include "service/ingest/stream_watch.hpp"
 #include "service/ingest/writer_table.hpp"
@@ -25,6 +26,7 @@ class Ingest {
     void restore(const store::Record& record) {
         relayed_.restore(record);
         losses_.restore(record);
+        concerns_.restore(record);
         moves_.restore(record);
         writers_.owners().restore(record);
         recorder_.copies().restore(record);
@@ -86,6 +88,8 @@ class Ingest {
     [[nodiscard]] const AckGate& gate() const { return gate_; }
     [[nodiscard]] LossTable& losses() { return losses_; }
     [[nodiscard]] const LossTable& losses() const { return losses_; }
+    [[nodiscard]] ConcernTable& concerns() { return concerns_; }
+    [[nodiscard]] const ConcernTable& concerns() const { return concerns_; }
     [[nodiscard]] WriterMoves& moves() { return moves_; }
     [[nodiscard]] StandbyWriters& standby() { return standby_; }
     [[nodiscard]] const StreamWatch& streams() const { return streams_; }
@@ -112,6 +116,7 @@ class Ingest {
     Publishers& publishers_;
     RelayedSources relayed_;
     LossTable losses_;
+    ConcernTable concerns_;
     AckGate gate_;
     Admission admission_;
     ReaderTable readers_;

@@ -26,13 +26,15 @@ struct Loss {
         never_matched = 5,   // as before_match, and the writer ended: the count is not known
         incomplete_set = 6,  // a coherent set
     };
+    // A file that the daemon could not read may have the samples.
+    static constexpr std::string_view beside_unread_file = "unread file";
     struct Instance {
         std::uint64_t values{0};  // so many more replace the lost ones
         Arrival from{0};          // earlier arrivals do not count
     };
     Cause cause{Cause::evicted};
     std::uint64_t samples{0};
-    std::string limit{};    // that evicted or rejected
+    std::string limit{};    // that evicted or rejected; or `beside_unread_file`
     Guid writer{};          // the source; unknown for a limit of the store, and for several sources
     SequenceNumber last{};  // of the lost samples, where it is known
     bool may_return{false};  // the writer may still deliver them

@@ -52,6 +52,7 @@ void merge_losses(Loss& loss, Loss earlier) {
     loss.may_return = false;
     if (loss.writer != earlier.writer) loss.writer = {};
     if (loss.node != earlier.node) loss.node.clear();
+    if (loss.limit == Loss::beside_unread_file && earlier.limit != loss.limit) loss.limit.clear();
     if (loss.instances.empty() || earlier.instances.empty()) return loss.instances.clear();
     for (const auto& [number, instance] : loss.instances)
         earlier.instances[number] = instance;
@@ -73,6 +74,29 @@ void LossTable::on_reboot(const std::vector<store::OpenedGroup>& stored) {
         if (record.storage == StorageKind::memory && std::ranges::none_of(stored, is_it))
             clear(record.key);
     }
+}
+
+std::vector<SampleId> LossTable::unconfirmed(const GroupKey& key) const {
+    std::vector<SampleId> samples;
+    const auto found = groups_.find(key);
+    if (found == groups_.end()) return samples;
+    for (const Loss& loss : found->second.record.losses) {
+        if (loss.limit == Loss::beside_unread_file) samples.push_back({loss.writer, loss.last});
+    }
+    return samples;
+}
+
+// The run that has stored a sample has stored or reported all that its writer had written before.
+void LossTable::on_found(const store::OpenedGroup& stored) {
+    end_if(stored.meta.key, [&](Loss& loss) {
+        const auto found = stored.found.find({loss.writer, loss.last});
+        if (loss.limit != Loss::beside_unread_file || found == stored.found.end() ||
+            found->second == SequenceNumber{})
+            return false;
+        const auto behind = static_cast<std::uint64_t>(loss.last.value - found->second.value);
+        loss.samples = std::min(loss.samples, behind);
+        return loss.samples == 0;
+    });
 }
 
 void LossTable::restore_missed(ServedGroup& group,
@@ -147,6 +171,7 @@ void LossTable::add(
         loss.instances[store::unkeyed_instance] = {values};
     }
     loss.writer = writer.source;
+    if (group.has_unread_files && loss.is_gap()) loss.limit = Loss::beside_unread_file;
     if (loss.cause != Loss::Cause::incomplete_set &&
         std::cmp_less_equal(loss.samples, loss.last.value))
         loss.first = {loss.last.value - static_cast<std::int64_t>(loss.samples) + 1};
@@ -200,9 +225,10 @@ void LossTable::insert(const ServedGroup& group, Loss loss, Now now) {
     // Only a loss of a single writer can be filled.
     const bool is_fetched = loss.is_gap() && context_.peer_sync->has_peers();
     if (loss.is_gap()) context_.peer_sync->fetch(key.topic, now.mono);
+    const bool is_apart = is_fetched || has_parts(group) || loss.limit == Loss::beside_unread_file;
     auto earlier = std::ranges::find_if(losses, [&](const Loss& one) {
         return one.cause == loss.cause && one.limit == loss.limit && !one.may_return &&
-               !loss.may_return && (one.writer == loss.writer || !(is_fetched || has_parts(group)));
+               !loss.may_return && (one.writer == loss.writer || !is_apart);
     });
     if (earlier == losses.end() && losses.size() >= most_separate_losses) earlier = losses.begin();
     // A steady loss must not wear the disk, so the stored count may be as little as half.

@@ -24,6 +24,10 @@ class LossTable {
     void restore(const store::Record& record);
     // A reboot has emptied the groups in memory, and would have taken their lost samples too.
     void on_reboot(const std::vector<store::OpenedGroup>& stored);
+    // The last sample of each loss that was noticed beside an unread file; see OpenGroup::sought.
+    [[nodiscard]] std::vector<SampleId> unconfirmed(const GroupKey& key) const;
+    // Takes the samples that the store has found out of these losses.
+    void on_found(const store::OpenedGroup& stored);
     // Fills ServedGroup::missed from the losses that their writers have not replaced, also those of
     // the topic's groups that are gone.
     void restore_missed(ServedGroup& group, const store::OpenedGroup& stored, Now now) const;

@@ -67,7 +67,7 @@ void StorageMarks::forget(const Guid& writer) {
 }
 
 Buffer StorageMarks::user_data_of(const discovery::EndpointData& reader) const {
-    Buffer data = type_hash_in(reader.qos.user_data);
+    Buffer data = types::type_hash_in(reader.qos.user_data);
     if (reader.qos.reliability != ReliabilityKind::reliable || !has_kept_group(reader.topic))
         return data;
     std::string mark = "durabilityd=stores";

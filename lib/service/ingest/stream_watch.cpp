@@ -39,7 +39,7 @@ void StreamWatch::begin_count(const discovery::EndpointData& writer, Stream& str
     discovery::EndpointData reader =
         readers_.describe(announced_key(writer), stream.reader, ReliabilityKind::best_effort);
     reader.qos.durability = DurabilityKind::volatile_;
-    reader.qos.user_data = type_hash_in(writer.qos.user_data);
+    reader.qos.user_data = types::type_hash_in(writer.qos.user_data);
     participant_.add_reader(
         reader, [prefix = writer.guid.prefix](const GuidPrefix& peer) { return peer == prefix; });
     participant_.match_writer(stream.reader, writer, {}, now);

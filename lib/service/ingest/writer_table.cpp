@@ -302,7 +302,8 @@ const discovery::EndpointData* WriterTable::on_resumed(const store::WriterResume
     match(group,
           writer,
           {.resume_after = is_relayed || is_checked ? SequenceNumber{} : resumed.writer.last_safe,
-           .has_just_written = writer.has_just_written(resumed.writer.last_written, now.wall)},
+           .has_just_written = writer.has_just_written(resumed.writer.last_written, now.wall),
+           .assumed_history = group.meta.key.keyed ? resumed.writer.retained : 0},
           now);
     if (sources_.is_listed_after_crash(writer.data, participant_.spdp()))
         participant_.probe_writer(writer.data.guid, now.mono);

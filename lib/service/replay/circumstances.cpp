@@ -20,7 +20,11 @@ Circumstances reader_readiness(const ReaderScope& scope, bool needs_writer) {
             return group->types.is_awaited() && (group == &scope.group || group->meta.key.keyed);
         });
     result.needs_writer = needs_writer;
-    result.knows_us = !needs_writer || (reader.knows_us && !reader.types_may_differ);
+    const bool asks_position =
+        discovery::stores_position(reader.data) &&
+        scope.facts.replay_writer(scope.group).asks_position(reader.data.guid);
+    result.knows_us =
+        !needs_writer || (reader.knows_us && !reader.types_may_differ && !asks_position);
     result.types_may_differ = reader.types_may_differ;
     // A client of a discovery server acknowledges no announcement. A reliable reader sends an
     // ACKNACK once it has matched, but not again after a restart of the daemon.

@@ -349,8 +349,9 @@ void Delivery::update_reader(const LateReader& announced, MonoTime now) {
                                    progress_.arrival_at(now - context_.config.network_lease));
 }
 
-bool Delivery::on_known_by(const Guid& reader, bool has_matched) {
+bool Delivery::on_known_by(const Guid& reader, bool has_matched, MonoTime now) {
     LateReader& late = readers_.at(reader);
+    if (!late.knows_us) late.refuses_type_from = after(now, Timing::type_agreement);
     const bool was_waiting = !std::exchange(late.knows_us, true) || late.types_may_differ;
     if (has_matched) late.types_may_differ = false;
     return was_waiting && !late.types_may_differ;
@@ -378,7 +379,7 @@ HistoryAnswer Delivery::answer_for(const Guid& reader) const {
     const LateReader& late = readers_.at(reader);
     if (!late.asked || late.asked->phase != RequestProgress::Phase::served)
         return HistoryAnswer::pending;
-    if (late.asked->is_unable) return HistoryAnswer::unable;
+    if (late.asked->is_unable || late.lacks_unreadable) return HistoryAnswer::unable;
     // A live writer's older value would evict an unread newer one, or make a disposed instance
     // alive.
     const discovery::PeerFacts peer = discovery::peer_facts(late.data.vendor);

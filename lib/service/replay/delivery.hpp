@@ -38,7 +38,7 @@ class Delivery {
     void update_reader(const LateReader& announced, MonoTime now);
     // The reader's participant has acknowledged the writer's announcement, or with `has_matched`
     // the reader has sent an ACKNACK. False: that is no news.
-    bool on_known_by(const Guid& reader, bool has_matched);
+    bool on_known_by(const Guid& reader, bool has_matched, MonoTime now);
     void on_delivered(const Guid& reader, MonoTime now);
     // False: the request was known.
     bool on_request(const Guid& reader, const HistoryRequest& request);
@@ -91,6 +91,7 @@ class Delivery {
                                              const Guid& source,
                                              Arrival arrival);
     void on_read(const Guid& reader, std::size_t superseded, MonoTime now);
+    void on_unreadable(const Guid& reader) { readers_.at(reader).lacks_unreadable = true; }
 
     // Returns when step() is due without an event. `is_postponed`: a resend could not be sent yet,
     // and so is not recorded as sent; see PayloadFetcher::postpones_resend().

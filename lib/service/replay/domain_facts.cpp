@@ -220,7 +220,7 @@ WriterState recorded_state(const ServedGroup& group,
         group.meta.qos.destination_order == DestinationOrderKind::by_source_timestamp;
     state.is_copy = publisher.origin == Publisher::Origin::copied;
     state.copied_through = publisher.copied_through;
-    state.has_other_type = have_other_type_hash(group.replay.qos, reader.data.qos);
+    state.has_other_type = types::have_other_type_hash(group.replay.qos, reader.data.qos);
     state.is_observed = is_observed(group);
     state.clock = publisher.clock();
     state.overtaken = publisher.overtaken;
@@ -280,7 +280,11 @@ LateReader DomainFacts::describe(const ServedGroup& group,
     late.types_may_differ = reader.qos.reliability == ReliabilityKind::reliable &&
                             discovery::may_match(group.replay, reader);
     late.knows_us = from_.replay.is_known_by(reader.guid, group.replay.guid.entity);
-    late.has_other_type = have_other_type_hash(group.replay.qos, reader.qos);
+    // A client of a discovery server acknowledges no announcement.
+    if (!late.location.scope.servers.empty())
+        late.refuses_type_from = after(now.mono, Timing::server_relay + Timing::type_agreement);
+    if (late.knows_us) late.refuses_type_from = after(now.mono, Timing::type_agreement);
+    late.has_other_type = types::have_other_type_hash(group.replay.qos, reader.qos);
     const Duration age = age_of(reader, now.wall);
     late.created = now.mono - age;
     late.has_known_age = reader.created.valid() && to_wall_time(reader.created) + age == now.wall;

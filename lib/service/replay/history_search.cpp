@@ -22,7 +22,7 @@ void HistorySearch::add(const ReaderScope& scope) {
         // A replay ends with the newest value that the reader can read.
         const Reordering& order = input.reader.doubts.order;
         const bool is_unreadable = (order.follows_replay() || !order.overtaken.empty()) &&
-                                   have_other_type_hash(group->replay.qos, reader.data.qos);
+                                   types::have_other_type_hash(group->replay.qos, reader.data.qos);
         if (group->state == ServedGroup::State::open && !is_unreadable)
             unsurveyed_[group->handle].push_back(reader.data.guid);
     }

@@ -85,6 +85,8 @@ struct LateReader {
     // What the reader may have to wait for.
     bool knows_us{false};
     bool types_may_differ{false};
+    // From then on `types_may_differ` means that its process has refused the type.
+    MonoTime refuses_type_from{MonoTime::max()};
     std::uint64_t ticket{0};  // of the request for the last arrival at its match
     MonoTime round_began{};
     MonoTime waiting_since{};  // that, or when this daemon took the reader over from another
@@ -106,9 +108,10 @@ struct LateReader {
     ArrivalSet deferred;               // of decision.deferred, what is left to the next round
     std::map<Guid, Arrival> withheld;  // see Decision::withheld; over all decisions
     bool has_decided{false};
-    bool may_get_dispose{false};  // see Round::is_write_dispose()
-    bool has_replay{false};       // the daemon may have sent it samples
-    std::uint64_t resent{0};      // samples
+    bool lacks_unreadable{false};  // it has got a GAP for a sample that the store could not read
+    bool may_get_dispose{false};   // see Round::is_write_dispose()
+    bool has_replay{false};        // the daemon may have sent it samples
+    std::uint64_t resent{0};       // samples
     std::string_view resend_reason;
     MonoTime delivered{MonoTime::min()};  // when it last acknowledged a round
     MonoTime progress_due{MonoTime::max()};

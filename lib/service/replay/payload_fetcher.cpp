@@ -1,6 +1,7 @@
 #include "service/replay/payload_fetcher.hpp"
 
 #include "discovery/peer_facts.hpp"
+#include "model/put_writer.hpp"
 #include "service/peers/peer_services.hpp"
 #include "service/replay/replay_sample.hpp"
 #include "service/replay/shared_position.hpp"
@@ -37,6 +38,19 @@ store::ListedSample listed_of(const store::ReadSample& sample, std::uint64_t ins
     store::ListedSample listed{sample.arrival, meta.id, meta.source_timestamp, 0, meta.lifecycle};
     listed.instance = instance;
     return listed;
+}
+
+// A put replaces what a present reader has, and one that orders by timestamp would ignore the put's
+// old ones. So it gets each instance's newest sample with the time of the put.
+Timestamp timestamp_for(const store::ReadSample& sample,
+                        const LateReader& reader,
+                        const ServedGroup& group) {
+    const bool was_present = reader.request.is_resend_only || !reader.request.released.empty() ||
+                             reader.was_served_before();
+    const bool replaces = is_put_writer(sample.meta.id.writer) && sample.is_newest &&
+                          group.meta.contract.history == ContractHistory::keep_last;
+    return was_present && replaces && !reader.is_daemon() ? to_timestamp(sample.received)
+                                                          : sample.meta.source_timestamp;
 }
 
 // Whether the reader will soon have numbers for its share, which may hold any arrival.
@@ -312,6 +326,8 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
     const std::vector<Receiver> told = receivers_of(*delivery, reader);
     const std::vector<OrderedValue> missed = delivery->newly_missed(reader, now);
     ArrivalSet skipped;
+    if (std::ranges::any_of(read.samples, &store::ReadSample::is_unreadable))
+        delivery->on_unreadable(request.reader);
     for (store::ReadSample& sample : read.samples) {
         if (reader.may_get_dispose && sample.meta.lifecycle == Lifecycle::data &&
             reader.round.is_write_dispose(
@@ -332,7 +348,7 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
                               reader.is_daemon()};
         rtps::ReplaySample& replay =
             samples.emplace_back(to_replay(sample, read.bytes, group, reader.data.vendor, form));
-        replay.source_timestamp = vary_timestamp(replay.source_timestamp, variant);
+        replay.source_timestamp = vary_timestamp(timestamp_for(sample, reader, group), variant);
         if (may_overwrite(sample, replay.instance, reader, missed) ||
             is_outdated_repeat(listed_of(sample, replay.instance), reader, *delivery)) {
             skipped.add(ArrivalRange{sample.arrival, sample.arrival});

@@ -144,6 +144,9 @@ void Replay::match(const discovery::EndpointData& reader, const ServedGroup* ope
         traits.reliable = reader.qos.reliability == ReliabilityKind::reliable;
         traits.shares_position = late.shares_position();
         traits.only_nacks = reader.disable_positive_acks;
+        const Covered* const known = progress_.find(key, reader.guid);
+        traits.has_stored_position =
+            discovery::stores_position(reader) && (known == nullptr || !known->is_begun);
         participant_.match_reader(key.writer, reader, traits);
         deliveries_.add(key, *group, std::move(late), now);
         Delivery& delivery = *deliveries_.find(key);
@@ -276,12 +279,15 @@ void Replay::on_acknowledgement(const participant::ParticipantEvent& event, Now 
             deliveries_.find({known->local, writers_.process_of(known->peer)});
         if (delivery == nullptr) return;
         for (const auto& [guid, reader] : delivery->readers()) {
-            if (guid.prefix == known->peer && delivery->on_known_by(guid, false))
+            if (guid.prefix == known->peer && delivery->on_known_by(guid, false, now.mono))
                 deliveries_.wake(*delivery);
         }
     } else if (const auto* spoke = std::get_if<participant::ReaderSpoke>(&event)) {
         Delivery* const delivery = deliveries_.find(spoke->replay_writer, spoke->reader);
-        if (delivery != nullptr && delivery->on_known_by(spoke->reader, true))
+        if (delivery == nullptr) return;
+        // The reader may have told its position.
+        if (delivery->on_known_by(spoke->reader, true, now.mono) ||
+            delivery->readers().at(spoke->reader).state == LateReader::State::waiting)
             deliveries_.wake(*delivery);
     } else if (const auto* delivered = std::get_if<participant::HistoryDelivered>(&event)) {
         Delivery* const delivery = deliveries_.find(delivered->replay_writer, delivered->reader);

@@ -40,6 +40,10 @@ Diagnostic health(const DomainStatus& domain) {
         findings.emplace_back(
             label, fmt::format("{} is {}: {}", label, name(topic.state), printable(topic.reason)));
     }
+    for (const DomainConcern& concern : domain.concerns) {
+        const std::string label = concern.topic.empty() ? "store" : topic_name(concern.topic);
+        findings.emplace_back(label, fmt::format("{}: {}", label, printable(concern.text)));
+    }
     return summarize(
         level, std::move(findings), "recording " + counted(domain.topics.size(), "topic"));
 }

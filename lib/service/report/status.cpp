@@ -44,6 +44,7 @@ std::string_view why_unconfirmed(const Replay& replay,
                                  const LateReader& reader) {
     const Decision& decision = reader.decision;
     if (is_being_checked(reader)) return still_checking;
+    if (reader.lacks_unreadable) return "the daemon could not read a stored sample";
     for (const Verdict skip : {Verdict::unrecorded, Verdict::missed}) {
         if (decision.count(skip) > 0) return name(skip);
     }
@@ -89,7 +90,8 @@ std::string_view cure_of(Wait wait) {
     if (wait == Wait::announcement)
         return "if this persists, check that the daemon's datagrams reach the reader's process";
     if (wait == Wait::agreement)
-        return "if this persists, build writer and reader from the same type definition";
+        return "if this persists, build writer and reader from the same type definition, or "
+               "delete a replaced type with 'durabilityctl purge --old-types'";
     return "";
 }
 
@@ -318,6 +320,8 @@ std::vector<TopicStatus> not_kept(const DomainView& domain) {
         topic.durability = data.qos.durability;
         topic.rule = origin_of(rule);
         topic.is_missing = verdict == ServeVerdict::no_room;
+        topic.is_uncovered =
+            verdict == ServeVerdict::too_weak && lacks_cover(rule, data.topic, data.qos.durability);
         const ServeReason reason = why_not_recorded(domain, data, verdict, rule);
         put_state(topic, TopicState::not_kept, reason.text, reason.cure);
     }
@@ -499,6 +503,8 @@ DomainStatus domain_status(const DomainSnapshot& domain) {
     for (MapVersion& map : result.map_versions)
         map.age = domain.now.wall - map.replaced;
     result.damaged_versions = store.damaged_versions;
+    result.concerns = domain.ingest.concerns().all();
+    result.concerns.insert(result.concerns.end(), store.concerns.begin(), store.concerns.end());
     result.disk_space = store.disk_space;
     result.media = store.media;
     result.disk_bytes = store.disk_bytes;

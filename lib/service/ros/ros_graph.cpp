@@ -129,9 +129,9 @@ bool RosGraph::owns(std::string_view name) {
 
 void RosGraph::on_writer_found(const discovery::EndpointData& writer, Now now) {
     if (writer.topic != graph_topic || writer.type != graph_type) return;
-    if (type_hash_.empty() && !type_hash_in(writer.qos.user_data).empty()) {
+    if (type_hash_.empty() && !types::type_hash_in(writer.qos.user_data).empty()) {
         // Humble ignores the hash; later releases warn about endpoints without one.
-        type_hash_ = type_hash_in(writer.qos.user_data);
+        type_hash_ = types::type_hash_in(writer.qos.user_data);
         for (const auto& [partitions, id] : readers_)
             participant_.announce_change(endpoint(id, partitions));
         if (writer_ != entity::unknown) participant_.announce_change(endpoint(writer_));

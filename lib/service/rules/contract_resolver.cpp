@@ -127,6 +127,11 @@ const TopicRule* find_rule(std::span<const TopicRule> rules,
     return found == rules.end() ? nullptr : &*found;
 }
 
+bool lacks_cover(const TopicRule* rule, std::string_view topic, DurabilityKind offered) {
+    return ros_topic_of_dds(topic) && offered == DurabilityKind::transient_local &&
+           (rule == nullptr || asks_for_cover(*rule));
+}
+
 ServeReason explain(ServeVerdict verdict,
                     const TopicRule* rule,
                     std::string_view topic,
@@ -140,9 +145,7 @@ ServeReason explain(ServeVerdict verdict,
             return {"the writer offers VOLATILE, so there is nothing to keep",
                     fmt::format("let the writer offer {}", name(weakest_served(rule)))};
         case ServeVerdict::too_weak: {
-            if (const auto ros = ros_topic_of_dds(topic);
-                ros && offered == DurabilityKind::transient_local &&
-                (rule == nullptr || asks_for_cover(*rule)))
+            if (const auto ros = ros_topic_of_dds(topic); ros && lacks_cover(rule, topic, offered))
                 return explain_uncovered(rule, *ros);
             ServeReason reason{
                 fmt::format("the writer offers {}, and the weakest durability served {} is {}",

@@ -54,7 +54,12 @@ enum class ServeVerdict : std::uint8_t {
                                  std::string_view topic,
                                  DurabilityKind offered);
 
-// The same for people: why a writer of `topic` is not served, and what would have it served.
+// For ServeVerdict::too_weak: whether `keep --after-crash` would have the writer served.
+[[nodiscard]] bool lacks_cover(const TopicRule* rule,
+                               std::string_view topic,
+                               DurabilityKind offered);
+
+// A verdict for people: why a writer of `topic` is not served, and what would have it served.
 struct ServeReason {
     std::string text;
     std::string cure;

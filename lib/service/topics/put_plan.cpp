@@ -74,13 +74,11 @@ GroupKey receiving_key(const Context& context, const GroupMeta& given) {
     const Protection current = context.access.protection_of(key.topic);
     if (key.protection.is_off() || protection_conflict(key.protection, current).empty())
         key.protection = current;
-    if (const ServedGroup* const known = context.groups.find(key)) {
-        const Buffer ours = type_hash_of(known->meta.qos);
-        const Buffer theirs = type_hash_of(given.qos);
-        if (!ours.empty() && !theirs.empty() && ours != theirs) key.type_hash = theirs;
-    }
     if (const ServedGroup* const known = context.groups.find(key);
-        known != nullptr && have_other_type_hash(known->meta.qos, given.qos))
+        known != nullptr && types::have_other_type_id(known->meta.qos, given.qos))
+        key.type_hash = types::type_hash_of(given.qos);
+    if (const ServedGroup* const known = context.groups.find(key);
+        known != nullptr && types::have_other_type_hash(known->meta.qos, given.qos))
         key.offer = offer_of_group(given);
     return key;
 }

@@ -171,6 +171,7 @@ void TopicManager::remove_empty(const GroupKey& key, ServeVerdict verdict, Now n
     dormant_.erase(key);
     withheld_.erase(key);
     ingest_.losses().on_group_removed(key);
+    ingest_.concerns().on_group_removed(key);
     if (auto erase = context_.access.forget_adoption(key))
         context_.commands.emplace_back(*std::move(erase));
     context_.commands.emplace_back(store::RemoveGroup{key});

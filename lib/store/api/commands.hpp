@@ -159,6 +159,7 @@ struct OpenGroup {
     Duration flush{};
     // How many unpinned versions of the topic are kept. Empty: the setting stays as it is.
     std::optional<std::uint64_t> versions{};
+    std::vector<SampleId> sought{};  // see OpenedGroup::found
 };
 // The service needs the group no more (see EmptyGroups). When nothing has come to it meanwhile it
 // goes, and its folder with it; an OpenGroup behind this begins anew. Else the answer is GroupKept.
@@ -307,6 +308,14 @@ struct ListInstances {
     // With a payload that holds the key, where one is retained and not above this size.
     std::size_t max_payload{0};
 };
+// Whether a reader that has got the samples of `readable` has the topic's whole history
+// (semantics.md, section 7e). It cannot take those of the other groups.
+struct CheckHistory {
+    std::uint64_t ticket{0};
+    std::vector<GroupKey> readable{};
+    std::vector<GroupKey> other_qos{};
+    std::vector<GroupKey> other_type{};
+};
 struct QueryStatus {
     std::uint64_t ticket{0};
     bool totals_only{false};  // no groups: costs nothing, however many there are
@@ -451,7 +460,8 @@ using Command = std::variant<OpenGroup,
                              SaveVersion,
                              CloneWriter,
                              CopyWriter,
-                             AskVersions>;
+                             AskVersions,
+                             CheckHistory>;
 
 struct KnownWriter {
     Guid source_writer;
@@ -468,12 +478,15 @@ struct KnownWriter {
     // The last sample's arrival and source timestamp.
     Arrival last_arrival{0};
     Timestamp last_written{invalid_timestamp};
+    std::uint64_t retained{0};  // samples
 };
 struct OpenedGroup {
     GroupHandle handle{0};
     GroupMeta meta;  // as in force
     std::vector<KnownWriter> writers;
     bool has_unread_files{false};  // which may hold samples of further writers
+    // For each of OpenGroup::sought: its writer's greatest retained number that is not above it.
+    std::map<SampleId, SequenceNumber> found{};
 };
 struct GroupOpened {
     std::uint64_t ticket{0};
@@ -607,7 +620,9 @@ struct SamplesListed {
 };
 struct ReadSample {
     Arrival arrival{0};
-    bool retained{false};  // false: evicted meanwhile, or unreadable (then an event was given)
+    bool retained{false};       // false: evicted meanwhile, or unreadable
+    bool is_unreadable{false};  // an event has said why
+    bool is_newest{false};      // of its instance, in its history
     SampleMeta meta;
     WallTime received{};
     ByteView payload;  // lies in SamplesRead::bytes
@@ -660,6 +675,15 @@ struct InstancesListed {
     GroupHandle group{0};
     Result<std::vector<ListedInstance>> instances;
     std::uint64_t total{0};  // however many were asked for
+};
+struct HistoryChecked {
+    std::uint64_t ticket{0};
+    bool is_whole{false};
+};
+// A version on disk has given way, or could not be saved. Follows the event VersionLost.
+struct VersionDropped {
+    std::string topic;
+    std::string reason;
 };
 struct CompactionBegun {
     std::uint64_t ticket{0};
@@ -764,6 +788,8 @@ using Completion = std::variant<GroupOpened,
                                 SamplesStored,
                                 GroupPurged,
                                 VersionsAnswered,
-                                SamplesWon>;
+                                SamplesWon,
+                                HistoryChecked,
+                                VersionDropped>;
 
 }  // namespace durability::store

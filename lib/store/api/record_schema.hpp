@@ -76,6 +76,8 @@ enum class RecordType : std::uint8_t {
     overtaken,         // the samples of a source that have arrived after newer ones
     process_end,       // how a publisher's process has ended
     parent_frames,     // the parents of a publisher's child frames
+    lost_version,      // a topic has lost a version
+    conflict,          // a writer has asked a group for more than its contract keeps
 };
 
 struct RecordSpec {
@@ -140,6 +142,8 @@ inline constexpr auto record_schema = std::to_array<RecordSpec>({
     {RecordType::overtaken,        RecordKind::identity, 'T',        {17},              true},
     {RecordType::process_end,      RecordKind::identity, 'Z',        {17},              true},
     {RecordType::parent_frames,    RecordKind::identity, 'E',        {17},              true},
+    {RecordType::lost_version,     RecordKind::identity, 'V',        {17},              true},
+    {RecordType::conflict,         RecordKind::identity, 'C',        {17},              true},
 });
 // clang-format on
 

@@ -100,6 +100,22 @@ durability::WriterStatus writer_status(const GroupStatus& group, const WriterSta
     return status;
 }
 
+bool has_successor(const GroupStatus& group,
+                   const std::vector<GroupStatus>& all,
+                   bool (*differ)(const GroupMeta&, const GroupMeta&)) {
+    const auto newest_value = [](const GroupStatus& one) {
+        Arrival newest = 0;
+        for (const WriterStatus& writer : one.writers)
+            newest = std::max(newest, writer.newest.value ? writer.newest.value->arrival : 0);
+        return newest;
+    };
+    return std::ranges::any_of(all, [&](const GroupStatus& other) {
+        return other.meta.key.topic == group.meta.key.topic &&
+               other.meta.key.partitions == group.meta.key.partitions &&
+               differ(group.meta, other.meta) && newest_value(other) > newest_value(group);
+    });
+}
+
 InstanceStatus instance_status(const GroupMeta& meta,
                                const ListedInstance& instance,
                                std::string key) {

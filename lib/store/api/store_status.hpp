@@ -93,6 +93,7 @@ struct StoreStatus {
     std::vector<MapVersion> map_versions{};
     std::vector<DamagedVersion> damaged_versions{};
     std::optional<DiskSpace> disk_space{};
+    std::vector<DomainConcern> concerns{};
 };
 
 // What the store alone knows of a topic and of a writer, in the form that status, topics and
@@ -100,6 +101,12 @@ struct StoreStatus {
 [[nodiscard]] TopicStatus topic_status(const GroupStatus& group);
 [[nodiscard]] durability::WriterStatus writer_status(const GroupStatus& group,
                                                      const WriterStatus& writer);
+
+// Whether a group of the same topic and partitions has a later value, and `differ` holds for the
+// metadata of the two.
+[[nodiscard]] bool has_successor(const GroupStatus& group,
+                                 const std::vector<GroupStatus>& all,
+                                 bool (*differ)(const GroupMeta&, const GroupMeta&));
 
 // `key`: the readable form, where there is one.
 [[nodiscard]] InstanceStatus instance_status(const GroupMeta& meta,

@@ -256,6 +256,10 @@ Displaced retain(SampleIndex& index,
         index.append(entry, key);
         return displaced;
     }
+    if (is_keyless_unregister(keyed, entry)) {
+        evicted.push_back(entry);
+        return displaced;
+    }
 
     // The order matters: one arriving sample can exceed several limits, and each eviction changes
     // what the next limit sees.
@@ -295,6 +299,8 @@ Replaced replaced_by(SampleIndex& index, const Contract& contract, const Arrivin
     Replaced replaced;
     if (contract.history == ContractHistory::keep_all || entry.payload_size > bounds.bytes)
         return replaced;
+    if (is_keyless_unregister(index.is_keyed(), entry))
+        return {1, sample_frame_size(entry.flags, entry.payload_size)};
     std::uint64_t left = index.size();
     std::uint64_t operations = index.operations();
     std::uint64_t bytes = index.payload_bytes();

@@ -19,6 +19,12 @@ struct Arriving {
     const InstanceKey* key{nullptr};  // null: none is known, or the topic has no key
 };
 
+// Such an unregister ends no value, so KEEP_LAST evicts the unregister itself.
+[[nodiscard]] inline bool is_keyless_unregister(bool keyed, const SampleIndex::Entry& entry) {
+    return !keyed && is_unregister(entry.flags) && !disposes(entry.flags) &&
+           !holds_value(entry.flags);
+}
+
 // The name of the limit by which the contract rejects the sample; empty if it takes it. KEEP_ALL
 // rejects at each limit, and KEEP_LAST only a sample that alone is above max_bytes.
 [[nodiscard]] std::string_view rejection(const SampleIndex& index,

@@ -67,9 +67,14 @@ SampleIndex::InstanceId SampleIndex::intern(const InstanceKey& key) {
     const InstanceId known = find_instance(key);
     if (known != none) {
         // It was known by its hash alone so far.
-        if (instances_[known].key.tag == 0) instances_[known].key.tag = key.tag;
+        InstanceKey& stored = instances_[known].key;
+        if (stored.tag == 0) stored.tag = key.tag;
+        if (stored.alias == 0) stored.alias = key.alias;
         return known;
     }
+    InstanceKey added = key;
+    // A second key with this MD5 needs a number of its own.
+    visit_hash(key.hash, [&](InstanceId /*id*/) { added.alias = key.tag; });
     if ((instances_in_use_ + 1) * 3 > table_.size() * 2) {
         const std::size_t larger = std::max<std::size_t>(16, table_.size() * 2);
         for (const InstanceId id : std::exchange(table_, std::vector<InstanceId>(larger, none))) {
@@ -82,7 +87,7 @@ SampleIndex::InstanceId SampleIndex::intern(const InstanceKey& key) {
     }
     const InstanceId id = free_instances_.back();
     free_instances_.pop_back();
-    instances_[id] = Instance{key};
+    instances_[id] = Instance{added};
     add_to_table(id);
     return id;
 }

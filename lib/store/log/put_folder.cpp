@@ -80,6 +80,7 @@ Result<std::string> PutFolders::stage(FileSystem& files,
             return tl::unexpected(made.error());
         place.is_made = true;
     }
+    place.targets.insert(join(place.parent, group_folder_name(group)));
     return join(place.folder, fmt::format("{}.{}", group_folder_name(group), name));
 }
 
@@ -87,10 +88,14 @@ Status PutFolders::prepare(FileSystem& files) const {
     if (auto done = write_file(files, join(deciding().folder, put_prepared), {}, false); !done)
         return done;
     for (const Place* place : {&memory_, &disk_}) {
-        if (auto done = make_group_folders(files, *place); !done) return done;
+        for (const std::string& target : place->targets) {
+            if (auto made = files.make_directory(target); !made) return made;
+        }
     }
     if (!disk_.is_made) return {};
-    const Status synced = files.sync_directory(disk_.folder);
+    // A group's folder that cannot be synced must fail the put while that changes nothing.
+    Status synced = sync_targets(files);
+    if (synced) synced = files.sync_directory(disk_.folder);
     return synced ? files.sync_directory(disk_.parent) : synced;
 }
 
@@ -111,10 +116,52 @@ Result<bool> PutFolders::is_committed(FileSystem& files) const {
     return false;
 }
 
+Status PutFolders::withdraw(FileSystem& files) const {
+    const std::string& folder = deciding().folder;
+    const Status renamed = files.rename(join(folder, put_committed), join(folder, put_prepared));
+    return renamed || renamed.error().code == Errc::not_found ? Status{} : renamed;
+}
+
+Status PutFolders::abandon(FileSystem& files) const {
+    Status synced = disk_.is_made ? files.sync_directory(disk_.folder) : Status{};
+    if (synced) discard(files);
+    return synced;
+}
+
+Status PutFolders::sync_targets(FileSystem& files) const {
+    for (const std::string& target : disk_.targets) {
+        if (auto synced = files.sync_directory(target); !synced) return synced;
+    }
+    return {};
+}
+
+Status PutFolders::move_files(FileSystem& files) const {
+    for (const Place* place : {&memory_, &disk_}) {
+        const auto entries = list_if_present(files, place->folder);
+        if (!entries) return tl::unexpected(entries.error());
+        for (const auto& [name, kind] : *entries) {
+            if (!is_staged_name(name)) continue;
+            const std::string target = join(place->parent, name.substr(0, group_digits));
+            Status moved = files.rename(join(place->folder, name),
+                                        join(target, name.substr(group_digits + 1)));
+            if (!moved) return moved;
+        }
+    }
+    return {};
+}
+
 // The disk comes last, because its folder has the marker if the put has files in both places.
 Status PutFolders::finish(FileSystem& files) const {
-    const Status moved = move_files(files, memory_);
-    return moved ? move_files(files, disk_) : moved;
+    if (auto synced = sync_targets(files); !synced) return synced;
+    for (const Place* place : {&memory_, &disk_}) {
+        if (!place->is_made) continue;
+        Status done = remove_if_present(files, join(place->folder, put_committed));
+        // A marker that came back after a power cut could replace a newer checkpoint.
+        if (done && place->is_durable) done = files.sync_directory(place->folder);
+        if (!done) return done;
+        std::ignore = files.remove_directory(place->folder);
+    }
+    return {};
 }
 
 // A killed process leaves its last renames in the page cache only: the marker's, or those of files.
@@ -128,7 +175,19 @@ Status PutFolders::resume(FileSystem& files) const {
         if (auto done = files.sync_directory(folder); !done && !is_unreadable(done.error()))
             return done;
     }
-    return finish(files);
+    PutFolders found = *this;
+    for (Place* place : {&found.memory_, &found.disk_}) {
+        const auto staged = files.list(place->folder);
+        if (!staged && staged.error().code != Errc::not_found)
+            return tl::unexpected(staged.error());
+        place->is_made = staged.has_value();
+        for (const auto& [name, kind] : staged.value_or(std::vector<DirectoryEntry>{})) {
+            if (is_staged_name(name))
+                place->targets.insert(join(place->parent, name.substr(0, group_digits)));
+        }
+    }
+    const Status moved = move_files(files);
+    return moved ? found.finish(files) : moved;
 }
 
 void PutFolders::discard(FileSystem& files) const {
@@ -139,42 +198,6 @@ void PutFolders::discard(FileSystem& files) const {
             std::ignore = files.remove(join(place->folder, entry.name));
         std::ignore = files.remove_directory(place->folder);
     }
-}
-
-Status PutFolders::make_group_folders(FileSystem& files, const Place& place) {
-    const auto entries = list_if_present(files, place.folder);
-    if (!entries) return tl::unexpected(entries.error());
-    std::string last;
-    for (const DirectoryEntry& entry : *entries) {
-        if (!is_staged_name(entry.name) || (!last.empty() && entry.name.starts_with(last)))
-            continue;
-        last = entry.name.substr(0, group_digits);
-        if (auto made = files.make_directory(join(place.parent, last)); !made) return made;
-    }
-    return {};
-}
-
-Status PutFolders::move_files(FileSystem& files, const Place& place) {
-    const auto entries = files.list(place.folder);
-    if (!entries && entries.error().code == Errc::not_found) return {};
-    if (!entries) return tl::unexpected(entries.error());
-    std::set<std::string> targets;
-    for (const DirectoryEntry& entry : *entries) {
-        if (!is_staged_name(entry.name)) continue;
-        const std::string target = join(place.parent, entry.name.substr(0, group_digits));
-        Status moved = files.rename(join(place.folder, entry.name),
-                                    join(target, entry.name.substr(group_digits + 1)));
-        if (!moved) return moved;
-        if (place.is_durable) targets.insert(target);
-    }
-    for (const std::string& target : targets) {
-        if (auto synced = files.sync_directory(target); !synced) return synced;
-    }
-    Status done = remove_if_present(files, join(place.folder, put_committed));
-    // A marker that came back after a power cut could replace a newer checkpoint.
-    if (done && place.is_durable) done = files.sync_directory(place.folder);
-    if (done) std::ignore = files.remove_directory(place.folder);
-    return done;
 }
 
 Status recover_puts(FileSystem& files,

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -30,12 +31,18 @@ class PutFolders {
                                             std::string_view name);
     // Makes the groups' folders, and all names durable. The staged files must be synced.
     [[nodiscard]] Status prepare(FileSystem& files) const;
-    // The put takes effect. After an error only the next start can tell whether it has.
+    // The put takes effect. After an error it may have, unless withdraw() succeeds.
     [[nodiscard]] Status commit(FileSystem& files) const;
+    // Undoes a failed commit(). A power cut can still bring it back until abandon() has succeeded.
+    [[nodiscard]] Status withdraw(FileSystem& files) const;
+    [[nodiscard]] Status abandon(FileSystem& files) const;
     [[nodiscard]] Result<bool> is_committed(FileSystem& files) const;
-    // Moves the files of a committed put to their groups, and removes the folders. Idempotent.
+    // Moves the files of a committed put to their groups.
+    [[nodiscard]] Status move_files(FileSystem& files) const;
+    // Makes that durable, and removes the folders. Idempotent. Until it has succeeded, a power cut
+    // can make the next start replace the groups' checkpoints again.
     [[nodiscard]] Status finish(FileSystem& files) const;
-    // finish() for a put that an earlier process committed.
+    // Both, for a put that an earlier process committed.
     [[nodiscard]] Status resume(FileSystem& files) const;
     // For a put that is not committed. What a failure leaves is removed at the next start.
     void discard(FileSystem& files) const;
@@ -46,10 +53,10 @@ class PutFolders {
         std::string folder;
         bool is_durable{false};
         bool is_made{false};
+        std::set<std::string> targets{};  // the folders of its groups
     };
     [[nodiscard]] const Place& deciding() const { return disk_.is_made ? disk_ : memory_; }
-    [[nodiscard]] static Status make_group_folders(FileSystem& files, const Place& place);
-    [[nodiscard]] static Status move_files(FileSystem& files, const Place& place);
+    [[nodiscard]] Status sync_targets(FileSystem& files) const;
 
     Place disk_;
     Place memory_;

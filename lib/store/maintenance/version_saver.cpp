@@ -166,7 +166,7 @@ void VersionSaver::enqueue(const std::string& topic,
     auto snapshot = snapshot_of(topic, std::move(state));
     if (!snapshot) {
         if (save->done) return save->done(tl::unexpected(snapshot.error()), out);
-        return give_up(*save, topic, newest.arrival, snapshot.error());
+        return give_up(*save, topic, newest.arrival, storage, snapshot.error());
     }
     save->state = *std::move(snapshot);
     save->values.emplace(options_, *save->state);
@@ -197,6 +197,7 @@ bool VersionSaver::is_repeated(const Save& save) {
 void VersionSaver::do_slice(Out& out) {
     const std::shared_ptr<Save> save = copying_.front();
     Status done;
+    bool is_over = false;
     if (save->successor && !save->successor->is_complete()) {
         if (!save->successor->step()) save->successor.reset();
     } else if (save->values && !save->values->is_complete()) {
@@ -207,18 +208,20 @@ void VersionSaver::do_slice(Out& out) {
         copying_.pop_front();
         changed_.insert(save->version->topic);
         std::ignore = versions_.remove(*save->version);
-    } else if (save->file.is_open()) {
-        done = save->file.copy_piece(*save->state);
-        if (!save->file.is_open()) save->state.reset();
+        return;
+    } else if (save->uncopied) {
+        done = save->file.copy_piece(*save->uncopied);
+        is_over = !save->file.is_open();
     } else {
         done = begin_file(*save);
     }
-    if (done && save->state) return;
+    if (done && !is_over) return;
     copying_.pop_front();
+    save->uncopied.reset();
     if (done && save->version->storage == StorageKind::disk) return written_.push_back(save);
     if (done)
         done = files_.rename(temporary_path(*save->version), versions_.path_of(*save->version));
-    finish(*save, done, out);
+    finish(save, done, out);
 }
 
 Result<VersionWriter> VersionSaver::create_file(const StoredVersion& version,
@@ -303,6 +306,7 @@ Status VersionSaver::begin_file(Save& save) {
     auto file = create_file(*save.version, save.summary, save.state->description());
     if (!file) return tl::unexpected(file.error());
     save.file = *std::move(file);
+    save.uncopied.emplace(*save.state);
     return {};
 }
 
@@ -320,25 +324,64 @@ void VersionSaver::add_work(SyncWork& job) {
         });
         chore.sync_directory(versions_.folder());
         chore.sync_directory(options_.disk_directory);
-        chore.done = [this, save](const Status& outcome, Out& out) { finish(*save, outcome, out); };
+        chore.done = [this, save](const Status& outcome, Out& out) { finish(save, outcome, out); };
     }
+}
+
+std::map<std::string, Error> VersionSaver::refusals() const {
+    std::map<std::string, Error> errors;
+    for (const auto& [save, error] : refused_)
+        errors.emplace(save->version->topic, error);
+    return errors;
+}
+
+void VersionSaver::retry() {
+    for (auto& [save, error] : std::exchange(refused_, {}))
+        copying_.push_back(std::move(save));
+}
+
+void VersionSaver::cancel_refused(const std::string& topic) {
+    std::erase_if(refused_, [&](const auto& one) {
+        const StoredVersion& version = *one.first->version;
+        return version.topic == topic && versions_.remove(version);
+    });
+}
+
+// A state that is replaced already waits for as long as the disk refuses writes. For space it waits
+// only while its replacement does, because current data comes first.
+bool VersionSaver::may_wait(const Save& save, const Error& error) const {
+    const StoredVersion& version = *save.version;
+    const bool is_unreadable = save.values || error.code == Errc::corrupt;
+    if (save.done || save.on_unsaved || is_unreadable || version.storage != StorageKind::disk ||
+        refused_.size() >= most_waiting_saves)
+        return false;
+    return error.sys_errno != 0 ||
+           std::ranges::any_of(groups_of_topic(groups_, version.topic), &Group::is_degraded);
 }
 
 // A damaged state must not stand in the way of a rollback.
 void VersionSaver::give_up(const Save& save,
                            const std::string& topic,
                            Arrival newest,
+                           StorageKind storage,
                            const Error& error) {
-    if (save.on_unsaved && error.code != Errc::corrupt && save.on_unsaved(error)) return;
-    versions_.note_lost(topic, newest, {{"reason", error.text()}});
+    if (save.on_unsaved && error.code != Errc::corrupt) return save.on_unsaved(error);
+    versions_.note_lost(topic, newest, storage, error.text());
 }
 
-void VersionSaver::finish(Save& save, const Status& outcome, Out& out) {
+void VersionSaver::finish(const std::shared_ptr<Save>& shared, const Status& outcome, Out& out) {
+    Save& save = *shared;
     const StoredVersion& version = *save.version;
     changed_.insert(version.topic);
     if (!outcome) {
-        if (!save.done) give_up(save, version.topic, version.revision.newest, outcome.error());
         save.file = {};
+        if (may_wait(save, outcome.error())) {
+            versions_.undo(version);
+            refused_.emplace_back(shared, outcome.error());
+            return;
+        }
+        if (!save.done)
+            give_up(save, version.topic, version.revision.newest, version.storage, outcome.error());
         std::ignore = versions_.remove(version);
         if (save.done) save.done(tl::unexpected(outcome.error()), out);
         return;

@@ -1,5 +1,6 @@
 // Turns a replaced state into a version: compares it with its replacement, copies it in slices, and
-// has a sync job make the file durable. Until then the topic's segments keep the state's frames.
+// has a sync job make the file durable. Until then the topic's segments keep the state's frames,
+// also while the disk refuses the version.
 #pragma once
 
 #include "store/read/fingerprint.hpp"
@@ -11,6 +12,7 @@
 
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -36,8 +38,8 @@ class VersionSaver : private VersionSaverParts {
     using Entries = std::vector<SampleIndex::Entry>;
     // Gets the version's number, or why there is none.
     using Done = std::function<void(const Result<std::uint64_t>& number, Out& out)>;
-    // True if the put is refused for that error, so that the state stays.
-    using Unsaved = std::function<bool(const Error& error)>;
+    // Refuses a put for that error, so that the state stays.
+    using Unsaved = std::function<void(const Error& error)>;
 
     explicit VersionSaver(const VersionSaverParts& parts) : VersionSaverParts(parts) {}
 
@@ -45,7 +47,7 @@ class VersionSaver : private VersionSaverParts {
     void save_takeovers(Out& out);
     void save_succeeded(const SaveVersion& command, Out& out);
     // Before a put with that content replaces the samples of all writers but `staying`.
-    // `on_unsaved`, if given, is asked before an intact state that cannot be saved is given up.
+    // `on_unsaved`, if given, is called if an intact state cannot be saved.
     void save_before_put(const std::string& topic,
                          const std::set<Guid>& staying,
                          const Result<std::shared_ptr<Snapshot>>& put,
@@ -69,6 +71,11 @@ class VersionSaver : private VersionSaverParts {
     [[nodiscard]] bool holds(const Group& group) const {
         return versions_.is_saving(group.meta.key.topic) || takeovers_.has_any(group.handle);
     }
+    // By topic, why a version waits for retry().
+    [[nodiscard]] std::map<std::string, Error> refusals() const;
+    void retry();
+    // Gives up the topic's versions that wait, for a purge of the whole topic.
+    void cancel_refused(const std::string& topic);
     [[nodiscard]] bool work_due() const { return !copying_.empty(); }
     // Compares or copies about a megabyte.
     void do_slice(Out& out);
@@ -91,6 +98,7 @@ class VersionSaver : private VersionSaverParts {
         const StoredVersion* version{nullptr};
         std::shared_ptr<Snapshot> state{};
         std::optional<Fingerprint> values{};  // of `state`
+        std::optional<Snapshot> uncopied{};   // of `state`, while the file is open
         VersionWriter file{};
     };
     using Wanted = std::function<bool(const SourceWriter&, const SampleIndex::Entry&)>;
@@ -117,11 +125,17 @@ class VersionSaver : private VersionSaverParts {
     void count_wear(const StoredVersion& version);
     [[nodiscard]] Status begin_file(Save& save);
     [[nodiscard]] std::string temporary_path(const StoredVersion& version) const;
-    void give_up(const Save& save, const std::string& topic, Arrival newest, const Error& error);
-    void finish(Save& save, const Status& outcome, Out& out);
+    [[nodiscard]] bool may_wait(const Save& save, const Error& error) const;
+    void give_up(const Save& save,
+                 const std::string& topic,
+                 Arrival newest,
+                 StorageKind storage,
+                 const Error& error);
+    void finish(const std::shared_ptr<Save>& save, const Status& outcome, Out& out);
 
-    std::deque<std::shared_ptr<Save>> copying_;  // the first is at work
-    std::deque<std::shared_ptr<Save>> written_;  // they wait for a sync job
+    std::deque<std::shared_ptr<Save>> copying_;                     // the first is at work
+    std::deque<std::shared_ptr<Save>> written_;                     // they wait for a sync job
+    std::vector<std::pair<std::shared_ptr<Save>, Error>> refused_;  // they wait for retry()
     std::set<std::string> changed_;
 };
 

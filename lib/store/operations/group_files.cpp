@@ -54,6 +54,19 @@ Chore GroupFiles::plan(Group& group) {
     return chore;
 }
 
+Chore GroupFiles::plan_folder(Group& group) {
+    group.work.make_folder = false;
+    Chore chore;
+    chore.group = group.handle;
+    if (group.on_disk()) chore.sync_directory(options_.disk_directory);
+    chore.done = [this, &group](const Status& outcome, Out& out) {
+        if (outcome) return;
+        group.work.make_folder = true;
+        health_.degrade(group, outcome.error(), out);
+    };
+    return chore;
+}
+
 bool GroupFiles::run_now(Group& group, Out& out) {
     const Chore chore = plan(group);
     const Status outcome = chore.carry_out(files_);

@@ -25,6 +25,8 @@ class GroupFiles : private GroupFilesParts {
     explicit GroupFiles(const GroupFilesParts& parts) : GroupFilesParts(parts) {}
 
     [[nodiscard]] Chore plan(Group& group);
+    // Only makes a new folder durable, which acknowledgements cannot wait for while the rest must.
+    [[nodiscard]] Chore plan_folder(Group& group);
     // For a memory group, which needs no sync job. False after an I/O error.
     [[nodiscard]] bool run_now(Group& group, Out& out);
     // Skips the groups whose files must stay as they are.

@@ -37,11 +37,11 @@ void GroupLifecycle::open_group(const OpenGroup& command, Out& out) {
                          apply_contract(group, command.meta);
     buffer_.set_interval(group, command.flush);
     writers_.update_expiry_dates(group, out);
-    if (!changed || !group.has_folder) return answer_opened(command.ticket, group, out);
+    if (!changed || !group.has_folder) return answer_opened(command, group, out);
     // It is served with a disk that does not take the new contract, too.
     groups_.schedule_work(group).answers.push_back(
-        [this, &group, ticket = command.ticket](const Status& /*outcome*/, Out& to) {
-            answer_opened(ticket, group, to);
+        [this, &group, command](const Status& /*outcome*/, Out& to) {
+            answer_opened(command, group, to);
         });
 }
 
@@ -261,8 +261,11 @@ Result<GroupHandle> GroupLifecycle::add_group(const GroupMeta& meta, Out& out) {
     return added.handle;
 }
 
-void GroupLifecycle::answer_opened(std::uint64_t ticket, const Group& group, Out& out) const {
-    out.push_back(GroupOpened{ticket, describe(*this, group), arrivals_.next() - 1});
+void GroupLifecycle::answer_opened(const OpenGroup& command, const Group& group, Out& out) const {
+    OpenedGroup opened = describe(*this, group);
+    for (const SampleId& sought : command.sought)
+        opened.found[sought] = last_retained(segments_, group, sought);
+    out.push_back(GroupOpened{command.ticket, std::move(opened), arrivals_.next() - 1});
     // Those who asked before were told when it began.
     if (quota_.has_backlog(group.handle)) out.push_back(GroupBacklog{group.handle, true});
 }

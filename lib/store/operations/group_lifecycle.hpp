@@ -51,7 +51,7 @@ class GroupLifecycle : private GroupLifecycleParts {
     [[nodiscard]] bool account_purge(Group& group, const PurgeSamples& command);
     void save_purge(Group& group, const SamplesPurged& answer, bool put_away, Out& out);
     Result<GroupHandle> add_group(const GroupMeta& meta, Out& out);
-    void answer_opened(std::uint64_t ticket, const Group& group, Out& out) const;
+    void answer_opened(const OpenGroup& command, const Group& group, Out& out) const;
 };
 
 }  // namespace durability::store

@@ -222,9 +222,11 @@ Result<bool> PutTable::is_quiet(Put& put) const {
         if (!is_abandoned(staged) && !is_usable)
             return fail(Errc::unavailable, "the topic was moved or removed meanwhile; try again");
     }
-    bool has_work = false;
-    for (const Group* group : groups_of_topic(groups_, put.staged.request().description.topic)) {
-        if (!group->is_loaded() || group->is_degraded()) {
+    const std::string& topic = put.staged.request().description.topic;
+    const bool is_refused = saver_.refusals().contains(topic) || refusals().contains(topic);
+    bool has_work = leftovers_.contains(topic);
+    for (const Group* group : groups_of_topic(groups_, topic)) {
+        if (!group->is_loaded() || group->is_degraded() || is_refused) {
             return fail(Errc::unavailable,
                         fmt::format("{} is not writable at the moment; try again", group->folder));
         }
@@ -259,6 +261,41 @@ void PutTable::add_work(SyncWork& job, Out& out) {
             };
         }
     }
+    add_leftovers(job);
+}
+
+void PutTable::add_leftovers(SyncWork& job) {
+    for (const auto& [name, leftover] : leftovers_) {
+        if (leftover.refusal) continue;
+        Chore& chore = job.chores.emplace_back();
+        chore.steps.emplace_back(leftover.remove);
+        chore.done = [this, topic = name](const Status& outcome, Out& /*out*/) {
+            if (!outcome) {
+                leftovers_.at(topic).refusal = outcome.error();
+                return;
+            }
+            leftovers_.erase(topic);
+            set_being_replaced(topic, false);
+        };
+    }
+}
+
+std::map<std::string, Error> PutTable::refusals() const {
+    std::map<std::string, Error> errors;
+    for (const auto& [topic, leftover] : leftovers_) {
+        if (leftover.refusal) errors.emplace(topic, *leftover.refusal);
+    }
+    return errors;
+}
+
+void PutTable::retry() {
+    for (auto& [topic, leftover] : leftovers_)
+        leftover.refusal.reset();
+}
+
+void PutTable::set_being_replaced(const std::string& topic, bool is_being_replaced) {
+    for (Group* const group : groups_of_topic(groups_, topic))
+        group->is_being_replaced = is_being_replaced;
 }
 
 bool PutTable::is_replacing() const {
@@ -268,18 +305,14 @@ bool PutTable::is_replacing() const {
 bool PutTable::save_replaced(Put& put, const TopicReplacement& change, Out& out) {
     if (std::exchange(put.has_saved, true)) return true;
     const BeginPut& request = put.staged.request();
-    // Under limits.total_bytes_*, versions give way to an import as they do to a publisher.
-    const bool gives_way = request.mode != PutMode::exact;
-    const VersionSaver::Unsaved refuse = [this, id = request.id, gives_way](const Error& error) {
-        if (gives_way && error.code == Errc::resource_limit) return false;
+    const VersionSaver::Unsaved refuse = [this, id = request.id](const Error& error) {
         const auto found = puts_.find(id);
-        if (found == puts_.end()) return true;
+        if (found == puts_.end()) return;
         found->second->outcome =
             fail(error.code,
                  fmt::format("nothing was changed, because the current state cannot be saved as a "
                              "version: {}; make space, or export and purge the topic first",
                              error.text()));
-        return true;
     };
     saver_.save_before_put(request.description.topic,
                            change.staying(),
@@ -318,44 +351,53 @@ void PutTable::add_commit(Put& put, SyncWork& job, Out& out) {
         // A checkpoint must not list a sample that a power cut could still take.
         committer_.add_files_of(job, *group, out);
         chore.further_groups.push_back(group->handle);
-        group->is_being_replaced = true;
     }
+    set_being_replaced(put.staged.request().description.topic, true);
     for (const Record& record : put.request.records)
         committer_.save_record({0, record.kind, record.key, record.value, true}, out);
-    const auto may_be_committed = std::make_shared<bool>(false);
-    chore.steps.emplace_back([folders = put.staged.folders(), may_be_committed](FileSystem& files) {
-        Status done = folders.prepare(files);
-        *may_be_committed = done.has_value();
-        if (done) done = folders.commit(files);
+    const auto reached = std::make_shared<Reached>(Reached::nothing);
+    chore.steps.emplace_back([folders = put.staged.folders(), reached](FileSystem& files) {
+        if (auto prepared = folders.prepare(files); !prepared) return prepared;
+        *reached = Reached::unknown;
+        Status done = folders.commit(files);
+        if (!done && folders.withdraw(files)) *reached = Reached::withdrawn;
+        if (done) done = folders.move_files(files);
+        if (done) *reached = Reached::moved;
         return done ? folders.finish(files) : done;
     });
-    chore.done = [this, &put, may_be_committed](const Status& outcome, Out& to) {
-        end_commit(put, outcome, *may_be_committed, to);
+    chore.done = [this, &put, reached](const Status& outcome, Out& to) {
+        end_commit(put, outcome, *reached, to);
     };
     job.chores.push_back(std::move(chore));
     put.stage = Stage::committing;
 }
 
-void PutTable::end_commit(Put& put, const Status& outcome, bool may_be_committed, Out& out) {
-    for (Group* const group : groups_of_topic(groups_, put.staged.request().description.topic))
-        group->is_being_replaced = false;
-    if (outcome && put.replacement) {
+void PutTable::end_commit(Put& put, const Status& outcome, Reached reached, Out& out) {
+    const std::string& topic = put.staged.request().description.topic;
+    if (!outcome && (reached == Reached::moved || reached == Reached::withdrawn)) {
+        leftovers_[topic].remove = [folders = put.staged.folders(), reached](FileSystem& files) {
+            return reached == Reached::moved ? folders.finish(files) : folders.abandon(files);
+        };
+    } else {
+        set_being_replaced(topic, false);
+    }
+    if (reached == Reached::moved && put.replacement) {
         put.replacement->apply();
         // Another put of the topic now replaces this one's samples.
         for (const auto& [id, other] : puts_) {
-            if (other->staged.request().description.topic == put.staged.request().description.topic)
-                other->has_saved = false;
+            if (other->staged.request().description.topic == topic) other->has_saved = false;
         }
         quota_.offer_space(out);
         return finish(put, PutOutcome::Kind::stored, out);
     }
-    if (may_be_committed) {
+    if (reached == Reached::unknown) {
         // The tables cannot follow files in an unknown state. The next start completes the put.
         health_.lose(options_.disk_directory, outcome.error().text(), out);
     } else {
         for (const Record& record : put.request.records)
             std::ignore = records_.erase(record.kind, record.key);
-        put.stage = Stage::waiting;
+        // In this stage finish() discards the staged files.
+        if (reached == Reached::nothing) put.stage = Stage::waiting;
     }
     finish(put, tl::unexpected(outcome.error()), out);
 }

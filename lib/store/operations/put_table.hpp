@@ -42,6 +42,9 @@ class PutTable : private PutTableParts {
     // Adds the sync of a finished segment, or the commit of a put. It must come before the groups'
     // own work, because a commit waits for a job without any.
     void add_work(SyncWork& job, Out& out);
+    // By topic, why the folders of an ended put wait for retry().
+    [[nodiscard]] std::map<std::string, Error> refusals() const;
+    void retry();
     // A put has begun to save the state that it replaces, and is not finished.
     [[nodiscard]] bool is_replacing() const;
 
@@ -52,6 +55,18 @@ class PutTable : private PutTableParts {
         comparing,
         waiting,  // for a job
         committing
+    };
+    // How far a commit has come.
+    enum class Reached : std::uint8_t {
+        nothing,
+        withdrawn,
+        unknown,  // only the next start can tell whether the put has taken effect
+        moved     // the put has taken effect, and its files are in place
+    };
+    // The folders of an ended put, after a failed sync. Its topic's groups count as being replaced.
+    struct Leftover {
+        std::function<Status(FileSystem&)> remove;
+        std::optional<Error> refusal{};  // of the last attempt; nothing: the next job tries
     };
     struct Put {
         Put(const StagedPutParts& parts, BeginPut command) : staged(parts, std::move(command)) {}
@@ -85,11 +100,14 @@ class PutTable : private PutTableParts {
     // False until the state that the put replaces is a durable version, or needs none.
     [[nodiscard]] bool save_replaced(Put& put, const TopicReplacement& change, Out& out);
     void add_commit(Put& put, SyncWork& job, Out& out);
-    void end_commit(Put& put, const Status& outcome, bool may_be_committed, Out& out);
+    void end_commit(Put& put, const Status& outcome, Reached reached, Out& out);
+    void add_leftovers(SyncWork& job);
+    void set_being_replaced(const std::string& topic, bool is_being_replaced);
     // Answers, and destroys `put`.
     void finish(Put& put, const Result<PutOutcome::Kind>& kind, Out& out);
 
     std::map<std::uint64_t, std::unique_ptr<Put>> puts_;  // by id
+    std::map<std::string, Leftover> leftovers_;           // by topic
 };
 
 }  // namespace durability::store

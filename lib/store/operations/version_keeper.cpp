@@ -28,7 +28,12 @@ void VersionKeeper::ask(AskVersions command, Out& out) {
 
 void VersionKeeper::resume_waiting(Out& out) {
     for (AskVersions& command : std::exchange(waiting_, {})) {
-        if (must_wait(command.topic)) {
+        const auto refusals = saver_.refusals();
+        if (const auto refusal = refusals.find(command.topic); refusal != refusals.end()) {
+            const bool only_reads = command.action == AskVersions::Action::list || command.dry_run;
+            if (only_reads) execute(command, out);
+            if (!only_reads) answer(command, tl::unexpected(refusal->second), out);
+        } else if (must_wait(command.topic)) {
             waiting_.push_back(std::move(command));
         } else {
             execute(command, out);

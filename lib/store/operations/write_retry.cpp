@@ -51,13 +51,15 @@ void WriteRetry::retry_group(Group& group, Out& out) {
     finish_retry(group, out);
 }
 
-void WriteRetry::add_retried_groups(SyncWork& job, Out& out) {
+void WriteRetry::add_retried_groups(SyncWork& job,
+                                    const std::function<bool(const Group&)>& is_held,
+                                    Out& out) {
     for (const GroupHandle handle : health_.degraded_groups()) {
         Group& group = *groups_[handle];
         if (!group.is_healing()) continue;
         committer_.add_files_of(job, group, out);
         if (!group.is_healing()) continue;  // a file could not be opened
-        if (groups_.has_work(group)) job.chores.push_back(chores_.plan(group));
+        if (groups_.has_work(group) && !is_held(group)) job.chores.push_back(chores_.plan(group));
         job.healing.push_back(handle);
     }
 }

@@ -31,7 +31,9 @@ class WriteRetry : private WriteRetryParts {
     void retry_disk_groups(Out& out);
     // Truncates segments, so it must not be called while a job syncs them.
     void retry_group(Group& group, Out& out);
-    void add_retried_groups(SyncWork& job, Out& out);
+    void add_retried_groups(SyncWork& job,
+                            const std::function<bool(const Group&)>& is_held,
+                            Out& out);
     // Ends the degradation of the job's retried groups, unless they failed again meanwhile.
     void finish_job(const SyncWork& work, Out& out);
 

@@ -1,5 +1,6 @@
 #include "store/read/describe.hpp"
 
+#include "base/advice.hpp"
 #include "store/read/find_newest.hpp"
 
 namespace durability::store {
@@ -72,7 +73,8 @@ KnownWriter describe(const SegmentTable& segments, const SourceWriter& writer) {
             .last_unregister = writer.last_unregister,
             .restarted_after = writer.restarted_after,
             .last_arrival = writer.last_seen.arrival,
-            .last_written = writer.last_seen.source_timestamp};
+            .last_written = writer.last_seen.source_timestamp,
+            .retained = writer.retained};
 }
 
 OpenedGroup describe(const StoreContext& store, const Group& group) {
@@ -91,6 +93,18 @@ OpenedGroup describe(const StoreContext& store, const Group& group) {
     return opened;
 }
 
+SequenceNumber last_retained(const SegmentTable& segments,
+                             const Group& group,
+                             const SampleId& bound) {
+    SequenceNumber last{};
+    visit_retained(group, [&](const SampleIndex::Entry& entry, const SampleIndex& /*index*/) {
+        if (entry.number <= bound.number &&
+            group.writers[segments[entry.log].writer].guid == bound.writer)
+            last = std::max(last, entry.number);
+    });
+    return last;
+}
+
 Inventory inventory_of(const StoreContext& store, const RecordFile& records) {
     Inventory inventory;
     inventory.groups.reserve(store.groups_.end_of_handles());
@@ -101,6 +115,23 @@ Inventory inventory_of(const StoreContext& store, const RecordFile& records) {
             inventory.records.push_back({key.first, key.second, value});
     }
     return inventory;
+}
+
+std::vector<DomainConcern> concerns_of(const std::map<std::string, Error>& refusals,
+                                       const std::vector<std::string>& unread_folders) {
+    std::vector<DomainConcern> concerns;
+    concerns.reserve(refusals.size() + unread_folders.size());
+    for (const auto& [topic, error] : refusals) {
+        concerns.push_back({topic,
+                            "a version or an import waits for the disk: " + error.text(),
+                            "free space or repair the disk; the daemon retries automatically"});
+    }
+    for (const std::string& folder : unread_folders) {
+        concerns.push_back({"",
+                            "The samples in " + folder + " cannot be read, and are not served.",
+                            format_advice("stop the daemon and run 'sudo durabilityctl repair'")});
+    }
+    return concerns;
 }
 
 StoreStatus status_of(const StoreContext& store,

@@ -98,23 +98,42 @@ std::size_t fitting(const std::vector<Wanted>& wanted, const ReadSamples& comman
     return count;
 }
 
-// A dispose may name its instance by the hash alone. Only a value has the tag, which the instance's
-// number depends on, and that value may be in another group of the topic.
-InstanceKey tagged_key(const GroupTable& groups,
-                       const Group& own,
-                       const SampleIndex& own_index,
-                       SampleIndex::InstanceId instance) {
-    const InstanceKey& key = own_index.instance(instance).key;
-    if (key.tag != 0 || own_index.values_of(instance) != 0) return key;
-    for (const Group* group : groups.of_topic(own.meta.key.topic)) {
+// An instance in one history of a group.
+struct FoundInstance {
+    const Group* group{nullptr};
+    const SampleIndex* index{nullptr};
+    SampleIndex::InstanceId id{SampleIndex::none};
+};
+
+// The first instance with that key, in any group of the topic, for which `is_wanted` holds.
+std::optional<FoundInstance> find_in_topic(const GroupTable& groups,
+                                           const std::string& topic,
+                                           const InstanceKey& key,
+                                           const auto& is_wanted) {
+    for (const Group* group : groups.of_topic(topic)) {
+        if (!group->meta.key.keyed) continue;
         for (const auto& history : group->histories) {
-            const SampleIndex& index = history->index;
-            const auto id = group->meta.key.keyed ? index.find_instance(key) : SampleIndex::none;
-            if (id != SampleIndex::none && index.instance(id).key.tag != 0)
-                return index.instance(id).key;
+            const FoundInstance found{group, &history->index, history->index.find_instance(key)};
+            if (found.id != SampleIndex::none && is_wanted(found)) return found;
         }
     }
-    return key;
+    return std::nullopt;
+}
+
+// A sample may name its instance by the hash alone. Only the key gives the alias, which the
+// instance's number depends on, and that key may be in another group of the topic.
+InstanceKey aliased_key(const GroupTable& groups,
+                        const Group& own,
+                        const SampleIndex& own_index,
+                        SampleIndex::InstanceId instance) {
+    const InstanceKey& key = own_index.instance(instance).key;
+    const bool is_encrypted = own.meta.key.protection.payload == ProtectionKind::encrypt;
+    if (key.alias != 0 || (own_index.values_of(instance) != 0 && (key.tag != 0 || !is_encrypted)))
+        return key;
+    const auto found = find_in_topic(groups, own.meta.key.topic, key, [](const FoundInstance& one) {
+        return one.index->instance(one.id).key.alias != 0;
+    });
+    return found ? found->index->instance(found->id).key : key;
 }
 
 std::optional<Guid> disposer_of(const SegmentTable& segments,
@@ -284,8 +303,11 @@ InstancesListed SampleReader::list_instances(const ListInstances& command, Out& 
 FoundKeys SampleReader::read_missing_keys(const Group& group, Out& out) {
     FoundKeys found;
     ReadSamples next{0, group.handle, {}, read_octets};
-    visit_retained(group, [&](const SampleIndex::Entry& entry, const SampleIndex& /*index*/) {
-        if (entry.instance == SampleIndex::none) next.arrivals.push_back(entry.arrival);
+    // A key hash may follow another rule than the type's, so only a tag shows that the key is
+    // known.
+    visit_retained(group, [&](const SampleIndex::Entry& entry, const SampleIndex& index) {
+        if (entry.instance == SampleIndex::none || index.instance(entry.instance).key.tag == 0)
+            next.arrivals.push_back(entry.arrival);
     });
     if (next.arrivals.size() > most_found_at_once) return found;
     std::sort(next.arrivals.begin(), next.arrivals.end());
@@ -294,7 +316,8 @@ FoundKeys SampleReader::read_missing_keys(const Group& group, Out& out) {
         if (read_now.samples.empty()) break;
         for (const ReadSample& sample : read_now.samples) {
             if (!sample.retained) continue;
-            if (const auto key = key_of(group, sample.meta, sample.payload))
+            const auto key = key_of(group, sample.meta, sample.payload);
+            if (key && (key != sample.meta.key || key->alias != sample.meta.key->alias))
                 found.emplace(sample.arrival, FoundKey{*key, sample.received});
         }
         next.arrivals.erase(next.arrivals.begin(),
@@ -318,11 +341,12 @@ void SampleReader::add_listed(const Group& group,
     sample.is_expired = is_over(*this, group, index, entry, now);
     if (entry.instance == SampleIndex::none) return;
     const InstanceKey& key = index.instance(entry.instance).key;
-    sample.instance = group.meta.key.keyed ? number_of(key) : unkeyed_instance;
+    sample.instance = group.meta.key.keyed
+                          ? number_of(aliased_key(groups_, group, index, entry.instance))
+                          : unkeyed_instance;
     const bool may_be_left =
         group.meta.key.keyed && index.count_of(entry.instance) > index.values_of(entry.instance);
     if (!may_be_left) return;
-    sample.instance = number_of(tagged_key(groups_, group, index, entry.instance));
     const auto [known, is_new] = holders.try_emplace(sample.instance);
     if (is_new) known->second = holders_of(segments_, group, samples_of_instance(group, key));
     sample.is_left = entry.arrival <= known->second.left_at[segments_[entry.log].writer];
@@ -366,11 +390,15 @@ void SampleReader::read_frames(Group& group,
                 result.retained = true;
                 result.meta = meta_of(frame, group.writers[segment.writer].guid);
                 if (group.meta.key.keyed && one.entry.instance != SampleIndex::none)
-                    result.meta.key = tagged_key(groups_, group, *one.index, one.entry.instance);
+                    result.meta.key = aliased_key(groups_, group, *one.index, one.entry.instance);
+                result.is_newest =
+                    one.entry.instance != SampleIndex::none && one.entry.next == SampleIndex::none;
                 result.received = frame.received;
                 result.payload = frame.payload;
                 continue;
             }
+            result.is_unreadable = true;
+            if (got) segment.unreadable = true;
             const std::string reason = got ? "the frame is damaged" : got.error().text();
             reporter_.report(out,
                              EventKind::ReplayWriteFailed,
@@ -389,19 +417,31 @@ void SampleReader::read_siblings(Group& group,
                                  std::vector<Buffer>& buffers,
                                  Out& out) {
     if (!group.meta.key.keyed) return;
-    std::vector<Wanted> wanted;
+    const GroupKey& own = group.meta.key;
+    const auto has_bearer = [&](const FoundInstance& found) {
+        const GroupKey& other = found.group->meta.key;
+        return other.type == own.type && other.representation == own.representation &&
+               other.protection == own.protection && other.stays_on_host <= own.stays_on_host &&
+               other.partitions == own.partitions && key_bearer(*found.index, found.id) != nullptr;
+    };
+    std::map<GroupHandle, std::vector<Wanted>> wanted;
     std::vector<std::size_t> of;
     for (const Wanted& one : read_already) {
         const ReadSample& sample = samples[one.result];
         if (!sample.retained || !lacks_key(sample.meta)) continue;
         if (one.entry.instance == SampleIndex::none) continue;
-        const SampleIndex::Entry* const bearer = key_bearer(*one.index, one.entry.instance);
-        if (bearer == nullptr) continue;
-        wanted.push_back({*bearer, of.size(), one.index});
+        std::optional<FoundInstance> found{{&group, one.index, one.entry.instance}};
+        if (!has_bearer(*found))
+            found = find_in_topic(
+                groups_, own.topic, one.index->instance(one.entry.instance).key, has_bearer);
+        if (!found) continue;
+        wanted[found->group->handle].push_back(
+            {*key_bearer(*found->index, found->id), of.size(), found->index});
         of.push_back(one.result);
     }
     std::vector<ReadSample> siblings(of.size());
-    read_frames(group, wanted, siblings, buffers, out);
+    for (auto& [holder, frames] : wanted)
+        read_frames(*groups_[holder], frames, siblings, buffers, out);
     for (std::size_t i = 0; i < of.size(); ++i) {
         samples[of[i]].sibling = siblings[i].payload;
         samples[of[i]].sibling_kind = siblings[i].meta.payload_kind;

@@ -132,8 +132,12 @@ class GroupLoader::Sink {
         entry.writer = static_cast<std::uint16_t>(place_);
         writer_.note_number(entry);
         collected.received.push_back(frame_.received);
-        if (loader_.group_.meta.key.keyed)
-            collected.keys.push_back(key_of(loader_.group_, frame_, writer_.guid));
+        if (loader_.group_.meta.key.keyed) {
+            const auto& key =
+                collected.keys.emplace_back(key_of(loader_.group_, frame_, writer_.guid));
+            if (key && (!frame_.key || key->hash != frame_.key->hash))
+                collected.has_new_keys = true;
+        }
         bytes_ += frame_size(body.size());
         if (collected.entries.size() % batch_size == 0) end_batch();
         return true;
@@ -184,6 +188,8 @@ Result<bool> GroupLoader::read_next() {
     }
     feed_collected();
     finish_unread();
+    // Instances that were split have been joined, and may exceed their depth.
+    if (collected_.has_new_keys) evictor_.trim_histories(group_);
     finish_writers();
     group_.damaged_files = skipped_.size() + group_.set_aside + withheld_files_;
     return true;
@@ -591,6 +597,7 @@ void GroupLoader::feed(std::size_t at) {
     if ((!is_listed || checkpoint_.has_unread(log.file.name())) &&
         checkpoint_.is_purged(seen, entry.arrival, log.file.name().writer, key))
         return;
+    if (collected_.repeats.is_repeat(segments_, history.index, entry)) return;
     if (is_listed && !checkpoint_.is_partial) {
         history.index.append(entry, key);
     } else {
@@ -631,13 +638,15 @@ bool GroupLoader::feed_together(std::size_t begin, std::size_t end) {
     std::uint64_t payload = 0;
     std::uint64_t frames = 0;
     for (const SampleIndex::Entry& entry : row) {
-        if (entry.arrival <= last) return false;
+        if (entry.arrival <= last || is_keyless_unregister(false, entry)) return false;
         last = entry.arrival;
         payload += entry.payload_size;
         frames += sample_frame_size(entry.flags, entry.payload_size);
     }
     History& history = history_of(group_, group_.writers[log.writer]);
-    if (!has_room_for(history.index, contract, row.size(), payload)) return false;
+    if (!has_room_for(history.index, contract, row.size(), payload) ||
+        !collected_.repeats.take_if_ascending(log.writer, row))
+        return false;
     const WallTime first = collected_.received[begin];
     group_.writers[log.writer].note_arrival(row.front().arrival,
                                             recovered_start(group_, row.front(), first));

@@ -5,6 +5,7 @@
 #include "store/log/checkpoint.hpp"
 #include "store/log/recent_file.hpp"
 #include "store/recovery/newer_formats.hpp"
+#include "store/recovery/repeated_samples.hpp"
 #include "store/recovery/write_ahead_replay.hpp"
 #include "store/tables/arbiter.hpp"
 #include "store/tables/arrival_counter.hpp"
@@ -69,6 +70,8 @@ class GroupLoader : private RecoveryParts {
         std::vector<Arrival> evicted;  // according to the write buffer; ascending
         std::set<LogId> oldest_first;  // keyed segments without ended_first_flag
         bool has_made_room{false};     // see make_room()
+        bool has_new_keys{false};      // a sample has another instance than its frame says
+        RepeatedSamples repeats;
     };
     struct FoundLog {
         LogName name;

@@ -146,6 +146,12 @@ void Recovery::load_first(GroupHandle handle) {
     std::rotate(place, at, std::next(at));
 }
 
+std::vector<std::string> Recovery::unread_folders() const {
+    std::vector<std::string> folders = unread_folders_;
+    std::erase_if(folders, [this](const std::string& folder) { return groups_.is_taken(folder); });
+    return folders;
+}
+
 void Recovery::check_invariants() const {
     for (const GroupHandle handle : loading_)
         invariant(!groups_[handle]->is_loaded(), "a group is loaded once");
@@ -238,7 +244,7 @@ Status Recovery::recover_records(Out& out) {
 
 Status Recovery::leave_folder(const std::string& folder, const Error& error, Out& out) {
     if (!is_unreadable(error)) return tl::unexpected(error);
-    has_unread_folders_ = true;
+    unread_folders_.push_back(folder);
     reporter_.report(
         out,
         EventKind::CorruptLog,
@@ -364,7 +370,7 @@ Result<bool> Recovery::restore_meta(Group& group, const std::optional<ScanResult
                          EventKind::ForeignFile,
                          {{"file", folder}, {"reason", "its logs are those of other topics"}});
     }
-    has_unread_folders_ = has_unread_folders_ || (any_log && !restored);
+    if (any_log && !restored) unread_folders_.push_back(folder);
     if (!restored) return false;
     group.meta = *restored;
     group.meta.storage = group.place();

@@ -21,8 +21,10 @@ class Recovery : private RecoveryParts {
     [[nodiscard]] bool has_failed() const { return load_failed_; }
     // The folder of a group may hold samples, and is not served.
     [[nodiscard]] bool has_unread_folders() const {
-        return has_unread_folders_ || !formats_.withheld().empty();
+        return !unread_folders_.empty() || !formats_.withheld().empty();
     }
+    // The folders that were left alone at the start, and that no group has opened since.
+    [[nodiscard]] std::vector<std::string> unread_folders() const;
     // See NewerFormats::admit().
     [[nodiscard]] Status admit(const BeginPut& put) { return formats_.admit(put); }
     // Reads one segment. Returns the group if that completed it, else null.
@@ -54,7 +56,7 @@ class Recovery : private RecoveryParts {
     Status add_withheld_groups(Out& out);
 
     Patches patches_;
-    bool has_unread_folders_{false};
+    std::vector<std::string> unread_folders_;
     std::deque<GroupHandle> loading_;  // the first is being read
     std::optional<GroupLoader> loader_;
     std::size_t found_groups_{0};

@@ -69,8 +69,8 @@ std::optional<InstanceKey> key_of(const Group& group, const SampleMeta& meta, By
 std::optional<InstanceKey> key_of(const Group& group,
                                   const SampleFrame& frame,
                                   const Guid& writer) {
-    // What was found when it arrived stands in the frame.
-    if (frame.key || !group.keys) return frame.key;
+    // The frame may have a hash by its vendor's own rule, from before the type was known.
+    if (!group.keys) return frame.key;
     return key_of(group, meta_of(frame, writer), frame.payload);
 }
 

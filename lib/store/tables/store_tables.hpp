@@ -275,7 +275,7 @@ struct Segment {
         return std::ranges::binary_search(
             copies, arrival, {}, [](const auto& copy) { return copy.first; });
     }
-    bool unreadable{false};  // compaction failed on damage: left alone
+    bool unreadable{false};  // a read has found damage: compaction leaves it alone
     bool obsolete{false};    // waits to be removed: on the list of the group's work
     bool in_job{false};      // a job that runs syncs it
     [[nodiscard]] std::uint64_t dead_bytes() const { return sample_bytes - live_bytes; }

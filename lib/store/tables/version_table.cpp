@@ -268,13 +268,15 @@ std::uint64_t VersionTable::take_number(const TopicHash& topic) {
 }
 
 void VersionTable::begin(const StoredVersion& version, VersionSummary summary, std::uint64_t size) {
-    invariant(version.name.number == 0, "a version gets one number");
+    invariant(!version.is_saved, "a version is begun before it is saved");
     StoredVersion& row = *locate(version);
-    // It overtakes the versions that were planned earlier and still wait for their numbers.
-    Versions& versions = topics_.at(row.name.topic);
-    const auto is_planned = [](const StoredVersion& one) { return one.name.number == 0; };
-    versions.splice(std::ranges::find_if(versions, is_planned), versions, locate(version));
-    row.name.number = take_number(row.name.topic);
+    if (row.name.number == 0) {
+        // It overtakes the versions that were planned earlier and still wait for their numbers.
+        Versions& versions = topics_.at(row.name.topic);
+        const auto is_planned = [](const StoredVersion& one) { return one.name.number == 0; };
+        versions.splice(std::ranges::find_if(versions, is_planned), versions, locate(version));
+        row.name.number = take_number(row.name.topic);
+    }
     row.summary = std::move(summary);
     set_size(row, size);
 }
@@ -321,29 +323,39 @@ Status VersionTable::set_pinned(const StoredVersion& version, bool is_pinned) {
     return {};
 }
 
-Status VersionTable::remove(const StoredVersion& version) {
-    const std::string path = path_of(version);
-    if (version.is_saved) {
-        if (auto removed = remove_if_present(files_, path); !removed) return removed;
-    } else {
-        end_saving(version.topic);
-    }
+void VersionTable::undo(const StoredVersion& version) {
+    invariant(!version.is_saved, "a saved version is only removed");
     // After a failed save the file may have either name. The next start removes what stays.
-    if (!version.is_saved && version.name.number != 0) {
-        std::ignore = files_.remove(path + std::string(layout::temporary_suffix));
-        std::ignore = files_.remove(path);
+    if (version.name.number != 0) {
+        std::ignore = files_.remove(path_of(version) + std::string(layout::temporary_suffix));
+        std::ignore = files_.remove(path_of(version));
     }
     set_size(*locate(version), 0);
+}
+
+Status VersionTable::remove(const StoredVersion& version) {
+    if (version.is_saved) {
+        if (auto removed = remove_if_present(files_, path_of(version)); !removed) return removed;
+        set_size(*locate(version), 0);
+    } else {
+        end_saving(version.topic);
+        undo(version);
+    }
     const auto topic = topics_.find(version.name.topic);
     topic->second.erase(locate(version));
     if (topic->second.empty()) topics_.erase(topic);
     return {};
 }
 
-void VersionTable::note_lost(const std::string& topic, Arrival newest, Fields fields) {
+void VersionTable::note_lost(const std::string& topic,
+                             Arrival newest,
+                             StorageKind storage,
+                             const std::string& reason,
+                             Fields more) {
     lost_through_[topic] = std::max(lost_through_[topic], newest);
-    fields.insert(fields.begin(), {"topic", topic});
-    reporter_.report(events_, EventKind::VersionLost, std::move(fields));
+    more.insert(more.begin(), {{"topic", topic}, {"reason", reason}});
+    reporter_.report(events_, EventKind::VersionLost, std::move(more));
+    if (storage == StorageKind::disk) events_.push_back(VersionDropped{topic, reason});
 }
 
 std::uint64_t VersionTable::spare_bytes(StorageKind storage) const {
@@ -377,9 +389,9 @@ bool VersionTable::give_way(StorageKind storage, std::uint64_t bytes, std::strin
         if (!remove(*version)) continue;
         note_lost(gone.topic,
                   gone.revision.newest,
-                  {{"version", std::to_string(gone.name.number)},
-                   {"reason", "its space is needed for newer data"},
-                   {"limit", std::string(limit)}});
+                  storage,
+                  "its space is needed for newer data",
+                  {{"version", std::to_string(gone.name.number)}, {"limit", std::string(limit)}});
         if (gone.file_size >= bytes) return true;
         bytes -= gone.file_size;
     }

@@ -110,6 +110,8 @@ class VersionTable {
                                             bool is_pinned,
                                             StorageKind storage = StorageKind::disk);
     void begin(const StoredVersion& version, VersionSummary summary, std::uint64_t size);
+    // Removes the files of a version that was not saved. It keeps its number for the next begin().
+    void undo(const StoredVersion& version);
     void set_saved(const StoredVersion& version, VersionSummary summary, std::uint64_t size);
     // The version has a durable copy on disk now. Removes its file in memory.
     void set_on_disk(const StoredVersion& version);
@@ -117,7 +119,11 @@ class VersionTable {
     [[nodiscard]] Status set_pinned(const StoredVersion& version, bool is_pinned);
     [[nodiscard]] Status remove(const StoredVersion& version);
     // Reports that a state up to that arrival is no version, and does not try it again.
-    void note_lost(const std::string& topic, Arrival newest, Fields fields);
+    void note_lost(const std::string& topic,
+                   Arrival newest,
+                   StorageKind storage,
+                   const std::string& reason,
+                   Fields more = {});
 
     // Removes the oldest unpinned versions until they have freed `bytes`. False if they are too
     // small for that; none is removed then.

@@ -35,6 +35,7 @@ struct Arguments {
     bool dry_run{false};
     bool yes{false};
     bool pinned{false};
+    bool old_types{false};
     bool restart{false};
     bool follow{false};
     std::optional<std::int64_t> since_ns;  // since 1970 UTC

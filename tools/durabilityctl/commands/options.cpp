@@ -196,6 +196,7 @@ constexpr auto all_options = std::to_array<CommandOption>({
     {"progress", "", "report progress on standard error", turn_on<&Arguments::progress>},
     {"dry-run", "", "only show what would be done", turn_on<&Arguments::dry_run>},
     {"yes", "", "do not ask for confirmation", turn_on<&Arguments::yes>},
+    {"old-types", "", "delete only the samples of replaced types", turn_on<&Arguments::old_types>},
     {"pinned", "", "delete pinned versions too", turn_on<&Arguments::pinned>},
     {"restart", "", "restart the service if the settings need that", turn_on<&Arguments::restart>},
     {"payload", "KIND", "hex (default) or none", read_payload_option},

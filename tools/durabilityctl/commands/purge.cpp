@@ -4,6 +4,7 @@
 #include "durabilityctl/sources/store_in_hand.hpp"
 #include "durabilityctl/views/overview.hpp"
 #include "durabilityctl/views/terminal.hpp"
+#include "types/type_identity.hpp"
 
 #include "base/act_as_owner.hpp"
 #include "base/quoting.hpp"
@@ -35,6 +36,7 @@ std::string why_nothing(const Arguments& arguments, const PurgeOutcome& outcome)
                            cited(shell_command("sudo durabilityctl instances", topic)));
     }
     if (arguments.writer) return "nothing is kept of that writer";
+    if (arguments.old_types) return "no stored type is followed by the samples of another";
     return outcome.kept_pins > 0 ? "only pinned versions are kept" : "nothing is kept";
 }
 
@@ -44,9 +46,12 @@ Result<PurgeOutcome> purge_domain(store::FileSystem& files,
     auto hand = StoreInHand::open(files, folder, {});
     if (!hand) return tl::unexpected(explain_lease(hand.error(), "purge"));
     PurgeOutcome outcome;
-    for (const store::GroupStatus& group : (*hand)->groups()) {
+    const std::vector<store::GroupStatus> groups = (*hand)->groups();
+    for (const store::GroupStatus& group : groups) {
         if (group.meta.key.topic != arguments.words.front()) continue;
         ++outcome.groups;
+        if (arguments.old_types && !store::has_successor(group, groups, types::have_other_type))
+            continue;
         outcome.damaged_files += group.damaged_files;
         outcome.keyed = outcome.keyed || group.meta.key.keyed;
         outcome.writer_known =
@@ -63,14 +68,15 @@ Result<PurgeOutcome> purge_domain(store::FileSystem& files,
         if (auto compacted = (*hand)->compact(group.handle, {}); !compacted)
             return tl::unexpected(compacted.error());
     }
-    const auto history = (*hand)->ask({0,
-                                       arguments.words.front(),
-                                       store::AskVersions::Action::purge,
-                                       0,
-                                       arguments.writer,
-                                       arguments.instance,
-                                       arguments.dry_run,
-                                       arguments.pinned});
+    const auto history = arguments.old_types ? Result<TopicHistory>{}
+                                             : (*hand)->ask({0,
+                                                             arguments.words.front(),
+                                                             store::AskVersions::Action::purge,
+                                                             0,
+                                                             arguments.writer,
+                                                             arguments.instance,
+                                                             arguments.dry_run,
+                                                             arguments.pinned});
     if (!history) return tl::unexpected(history.error());
     outcome.add_versions(*history);
     std::vector<std::string> remarks;
@@ -108,6 +114,7 @@ Result<PurgeOutcome> purge_by_daemon(const Arguments& arguments) {
     request.instance = arguments.instance;
     request.dry_run = arguments.dry_run;
     request.pinned = arguments.pinned;
+    request.old_types = arguments.old_types;
     if (arguments.domain >= 0) request.domain = static_cast<std::uint32_t>(arguments.domain);
     const auto reply = ask_daemon<PurgeOutcome>(arguments, request);
     if (!reply) return tl::unexpected(reply.error());
@@ -122,7 +129,8 @@ Result<PurgeOutcome> purge(const Arguments& arguments) {
 std::string what_goes(const Arguments& arguments, const PurgeOutcome& outcome) {
     std::string text = fmt::format(
         "{} of {}", counted(outcome.samples, "sample"), people_name(arguments.words.front()));
-    if (outcome.groups > 1) text += fmt::format(" in {}", counted(outcome.groups, "group"));
+    if (outcome.groups > 1 && !arguments.old_types)
+        text += fmt::format(" in {}", counted(outcome.groups, "group"));
     if (outcome.versions > 0) text += fmt::format(" and {}", counted(outcome.versions, "version"));
     if (outcome.pinned_versions > 0) text += fmt::format(" ({} pinned)", outcome.pinned_versions);
     return text;
@@ -189,6 +197,8 @@ Result<bool> is_wanted(const Arguments& arguments) {
 }  // namespace
 
 Outcome run_purge(const Arguments& arguments) {
+    if (arguments.old_types && arguments.pinned)
+        return fail(Errc::invalid_argument, "--old-types deletes no versions; leave out --pinned");
     if (!arguments.yes && !arguments.dry_run && !arguments.json && Terminal::is_there()) {
         const auto wanted = is_wanted(arguments);
         if (!wanted) return tl::unexpected(wanted.error());

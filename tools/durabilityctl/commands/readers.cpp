@@ -80,7 +80,7 @@ std::string readers_text(const std::vector<DomainStatus>& domains) {
                        last_heard(reader.owner)});
             if (reader.state == "complete" || reader.reason.empty()) continue;
             std::string note = printable(reader.reason, 400);
-            if (!reader.cure.empty()) note += ". To do: " + printable(reader.cure, 400);
+            if (!reader.cure.empty()) note += ". To do: " + printable_advice(reader.cure);
             table.add_note(std::move(note));
         }
     }

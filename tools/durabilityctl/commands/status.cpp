@@ -99,7 +99,11 @@ Outcome check_health(const Arguments& arguments, const ServiceStatus& status) {
                 Errc::unavailable,
                 fmt::format("unhealthy: {} ({}): {}", topic.name, topic.state_text, topic.reason));
     }
-    if (!arguments.json) print("Healthy. " + overview.headline + "\n");
+    const std::string verdict =
+        overview.concerns.empty()
+            ? "Healthy."
+            : format_advice("Running, but needs attention: see 'sudo durabilityctl status'.");
+    if (!arguments.json) print(verdict + " " + overview.headline + "\n");
     return 0;
 }
 

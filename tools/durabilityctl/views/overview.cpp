@@ -67,7 +67,7 @@ TopicLine line_of(const TopicStatus& topic, std::uint32_t domain, std::string na
     line.why_withheld = withholding_reason(topic);
     line.is_released_by_keep = is_released_by_keep(topic);
     line.keep_command = keep_suggestion(topic.topic, topic.type);
-    line.is_uncovered = !is_kept && topic.cure.find("keep --after-crash") != std::string::npos;
+    line.is_uncovered = topic.is_uncovered;
     return line;
 }
 
@@ -107,7 +107,7 @@ void add_unserved(const ReaderStatus& reader, std::vector<Concern>& concerns) {
                                     people_name(reader.owner, to_string(reader.guid)),
                                     is_stalled ? "makes no progress" : "gets nothing",
                                     printable(reader.reason, 400)),
-                        printable(reader.cure, 400)});
+                        printable_advice(reader.cure)});
 }
 
 void add_network(const DomainStatus& domain, Overview& overview) {
@@ -168,7 +168,7 @@ void add_topics(const DomainStatus& domain, bool several, Overview& overview) {
             TopicLine line =
                 line_of(topic, domain.domain, line_name(topic, domain.domain, several));
             if (is_trouble(line.state) || topic.is_missing)
-                overview.concerns.push_back({line.name, line.reason, printable(topic.cure, 400)});
+                overview.concerns.push_back({line.name, line.reason, printable_advice(topic.cure)});
             if (auto concern = wear_concern(topic, line.name))
                 overview.concerns.push_back(*std::move(concern));
             overview.topics.push_back(std::move(line));
@@ -302,6 +302,9 @@ Overview overview_of(const ServiceStatus& status) {
         add_topics(domain, several, overview);
         for (const ReaderStatus& reader : domain.readers)
             add_unserved(reader, overview.concerns);
+        for (const auto& [topic, text, cure] : domain.concerns)
+            overview.concerns.push_back(
+                {people_name(topic), printable(text, 1'000), printable_advice(cure)});
         for (const std::string& sentence : domain.hidden)
             overview.concerns.push_back({"", printable(sentence, 1'000), ""});
         for (const std::string& sentence : domain.missed_names)

@@ -133,7 +133,7 @@ Json late_reader_json(const Guid& guid, const Visit& visit) {
     json["sent"] = reader.sent;
     json["state"] = is_done ? "" : printable(reader.state);
     json["reason"] = reader.owed == 0 || reader.state == "complete" ? "" : reason;
-    json["cure"] = printable(reader.cure, 400);
+    json["cure"] = printable_advice(reader.cure);
     return json;
 }
 
