@@ -40,7 +40,7 @@ list(REMOVE_ITEM other_cases ${quick_cases})
 durabilityd_add_test_library(interop_cases TYPE OBJECT SOURCES ${other_cases} LIBS interop_harness durability_test_fixtures)
 durabilityd_add_test_program(interop_tests PRIVATE_NETWORK)
 target_link_libraries(interop_tests PRIVATE interop_quick_cases interop_cases)
-add_dependencies(interop_tests ${quick_programs} client_cyclone client_fastdds released_reader)
+add_dependencies(interop_tests ${quick_programs} client_cyclone client_fastdds table_cyclone table_fastdds released_reader)
 durabilityd_register_cases(interop_tests SOURCES ${cases} LABELS interop BY_CASE WITHOUT quick)
 set(interop_tests $<TARGET_FILE:interop_tests>)
 
@@ -48,7 +48,7 @@ set(demo_programs DURABILITYD_DEMO_PROGRAMS=${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
 durabilityd_add_command_test("demo: robot" LABELS interop quick ENVIRONMENT ${demo_programs} COMMAND ${CMAKE_SOURCE_DIR}/tools/demo)
 durabilityd_add_command_test("demo: dds" LABELS interop quick ENVIRONMENT ${demo_programs} COMMAND ${CMAKE_SOURCE_DIR}/tools/demo dds)
 
-foreach(folder client fleet guides upgrade)
+foreach(folder client fleet guides tables upgrade)
     add_subdirectory(${folder})
 endforeach()
 
@@ -71,6 +71,9 @@ durabilityd_add_command_test("interop/stories: 300 stories" LABELS slow CPU 200
     ENVIRONMENT DURABILITYD_SIM_RUNS=300 COMMAND ${interop_tests} [seeds],[vendors])
 durabilityd_add_command_test("interop/stories: 300 stories with two daemons" LABELS slow CPU 200
     ENVIRONMENT DURABILITYD_SIM_RUNS=300 COMMAND ${interop_tests} [redundancy])
+
+durabilityd_add_command_test("interop/tables: 300 stories" LABELS slow CPU 200
+    ENVIRONMENT DURABILITYD_SIM_RUNS=300 COMMAND ${interop_tests} [table_stories])
 
 durabilityd_add_command_test("interop/large_maps: 512 MiB" LABELS slow CPU 200 COMMAND ${interop_tests} [largest_map])
 

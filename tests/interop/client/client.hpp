@@ -1,6 +1,7 @@
 // A scripted application that uses the client headers.
 #pragma once
 
+#include "interop/client/scripted_program.hpp"
 #include "interop/harness.hpp"
 
 #include "support/places.hpp"
@@ -11,29 +12,17 @@
 namespace durability::interop::client_wire {
 
 // See script.hpp.
-class Client {
+class Client : public ScriptedProgram {
   public:
     Client(const World& world,
            Vendor vendor,
            const std::string& role,
            const std::string& enclave = "",
            const Words& environment = {})
-        : process({test::program_path(fmt::format("client_{}", name(vendor))),
-                   {std::to_string(world.domain()), enclave},
-                   environment}) {
+        : ScriptedProgram({test::program_path(fmt::format("client_{}", name(vendor))),
+                           {std::to_string(world.domain()), enclave},
+                           environment}) {
         REQUIRE(ask(role) == "ok");
-    }
-    void tell(const std::string& command) {
-        asked_at_ = process.line_count();
-        process.write_line(command);
-    }
-    std::string answer() {
-        const auto line = process.wait_line("= ", patience, asked_at_);
-        return line ? line->substr(line->find("= ") + 2) : process.output();
-    }
-    std::string ask(const std::string& command) {
-        tell(command);
-        return answer();
     }
     std::string service() { return ask("service 60000"); }
     std::string stored() { return ask("stored 60000"); }
@@ -73,11 +62,7 @@ class Client {
         REQUIRE(process.wait(patience).value().status == 0);
     }
 
-    test::Process process;
     std::string taken;
-
-  private:
-    std::size_t asked_at_{0};
 };
 
 inline std::string table_rule(std::string_view contract = "history: keep_all") {
