@@ -597,7 +597,7 @@ void GroupLoader::feed(std::size_t at) {
     if ((!is_listed || checkpoint_.has_unread(log.file.name())) &&
         checkpoint_.is_purged(seen, entry.arrival, log.file.name().writer, key))
         return;
-    if (collected_.repeats.is_repeat(segments_, history.index, entry)) return;
+    if (collected_.repeats.is_repeat(*this, history.index, entry)) return;
     if (is_listed && !checkpoint_.is_partial) {
         history.index.append(entry, key);
     } else {

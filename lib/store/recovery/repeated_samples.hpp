@@ -15,7 +15,7 @@ class RepeatedSamples {
   public:
     // For each sample that recovery is about to add to `index`, in arrival order. True if the index
     // has the same one already.
-    [[nodiscard]] bool is_repeat(const SegmentTable& segments,
+    [[nodiscard]] bool is_repeat(const StoreContext& store,
                                  const SampleIndex& index,
                                  const SampleIndex::Entry& entry);
     // The same for several samples of one writer. False: one may be a repeat, and none was taken.
@@ -23,7 +23,7 @@ class RepeatedSamples {
                                          std::span<const SampleIndex::Entry> row);
 
   private:
-    // A writer that restarts its numbers uses other timestamps.
+    // Of a candidate. The payload decides, because a writer may have restarted its numbers.
     using Identity = std::tuple<SequenceNumber, Timestamp, std::uint32_t>;
     struct Writer {
         SequenceNumber greatest{};
