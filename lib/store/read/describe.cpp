@@ -30,7 +30,7 @@ GroupStatus status_of(const StoreContext& store,
             const Segment& segment = segments[id];
             one.disk_bytes += segment.file.size();
             one.dead_bytes += segment.dead_bytes();
-            one.damaged_files += segment.unreadable ? 1U : 0U;
+            one.damaged_files += segment.is_damaged() ? 1U : 0U;
             if (queue.is_scheduled(id)) ++one.compacting;
         }
         if (segments.is_leaving(writer)) continue;

@@ -24,7 +24,7 @@ bool has_any_sample(const Group* group) {
 
 bool has_unreadable_samples(const StoreContext& store, const Group& group) {
     const auto is_damaged = [&](LogId id) {
-        return store.segments_[id].unreadable && store.segments_[id].live_frames > 0;
+        return store.segments_[id].is_damaged() && store.segments_[id].live_frames > 0;
     };
     return !group.is_loaded() || group.damaged_files > 0 || group.unread.missing() > 0 ||
            std::ranges::any_of(segments_of(group), is_damaged);

@@ -19,11 +19,12 @@ constexpr std::size_t full_piece = 640U << 10U;
 // For the windows of all files together.
 constexpr std::uint64_t snapshot_memory = 16U << 20U;
 
-tl::unexpected<Error> damaged_frame(const std::string& path, std::uint64_t offset) {
+tl::unexpected<Error> damaged_frame(const Snapshot::Origin& origin, std::uint64_t offset) {
+    if (origin.is_damaged) origin.is_damaged->test_and_set();
     return fail(Errc::corrupt,
                 format_advice("read {}: the frame at offset {} is damaged; stop the daemon and run "
                               "'sudo durabilityctl repair'",
-                              path,
+                              origin.path,
                               offset));
 }
 
@@ -144,7 +145,7 @@ Result<ByteView> Snapshot::bytes_of(Source& source, std::uint64_t at, std::uint6
         source.window_at = at;
         const auto got = source.file->read(at, source.window);
         if (!got) return tl::unexpected(got.error());
-        if (*got < source.window.size()) return damaged_frame(source.origin.path, at + *got);
+        if (*got < source.window.size()) return damaged_frame(source.origin, at + *got);
     }
     return ByteView(source.window).subspan(at - source.window_at, size);
 }
@@ -185,7 +186,7 @@ Status Snapshot::read_run(const Run& run, Buffer& piece) {
         if (rest.size() < frame_header_size ||
             !decode_frame_header(rest.data(), source.origin.salt, header) ||
             header.kind == FrameKind::sample)
-            return damaged_frame(source.origin.path, begin + at);
+            return damaged_frame(source.origin, begin + at);
         at += frame_size(header.payload_length);
     }
     end_run();
@@ -201,11 +202,10 @@ Status Snapshot::begin_large(const Run& run, Buffer& piece) {
     SampleFrame frame;
     if (!decode_frame_header(front.data(), source.origin.salt, header) ||
         frame_size(header.payload_length) != std::uint64_t{run.size8} * 8)
-        return damaged_frame(source.origin.path, begin);
+        return damaged_frame(source.origin, begin);
     const ByteView fields =
         ByteView(front).subspan(frame_header_size, sample_fixed_size + optional_size(header.flags));
-    if (!decode_sample(header.flags, fields, frame))
-        return damaged_frame(source.origin.path, begin);
+    if (!decode_sample(header.flags, fields, frame)) return damaged_frame(source.origin, begin);
     const auto size = static_cast<std::uint32_t>(header.payload_length - fields.size());
     const std::size_t at = piece.size();
     encode_header_of(frame, source.origin.writer, piece);
@@ -226,7 +226,7 @@ Status Snapshot::continue_large(LargePayload& large, Buffer& piece) {
     if (!got) return tl::unexpected(got.error());
     large = {large.offset + count, large.left - count, crc32c(part, large.crc), large.expected_crc};
     if (*got < count || (large.left == 0 && large.crc != large.expected_crc))
-        return damaged_frame(source.origin.path, std::uint64_t{run.offset8} * 8);
+        return damaged_frame(source.origin, std::uint64_t{run.offset8} * 8);
     if (large.left == 0) end_run();
     return {};
 }

@@ -9,6 +9,7 @@
 #include "store/index/sample_index.hpp"
 #include "store/log/log_file.hpp"
 
+#include <atomic>
 #include <deque>
 #include <functional>
 #include <memory>
@@ -25,7 +26,8 @@ class Snapshot final : public ContentStream {
         std::function<Result<std::shared_ptr<File>>()> open;
         std::string path;
         std::uint32_t salt{0};
-        std::uint32_t writer{0};  // index into the description's writers
+        std::uint32_t writer{0};                         // index into the description's writers
+        std::shared_ptr<std::atomic_flag> is_damaged{};  // set by a read; may be null
     };
     // Fills in revision and size of the description. `origin_of` is asked for each
     // SampleIndex::Entry::log. Errors: resource_limit (more than `max_open` files), io.

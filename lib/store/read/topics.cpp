@@ -40,7 +40,7 @@ bool add_to_state(const SegmentTable& segments,
     std::set<std::uint32_t> histories;
     for (const SourceWriter& writer : group.writers) {
         for (const LogId id : writer.logs)
-            is_damaged = is_damaged || segments[id].unreadable;
+            is_damaged = is_damaged || segments[id].is_damaged();
         has_samples = has_samples || writer.retained > 0;
         if (writer.retained == 0 || excluded.contains(writer.guid)) continue;
         if (!is_put_writer(writer.guid)) topic.has_local_writer = true;
@@ -145,10 +145,13 @@ class SnapshotWriters {
                     return tl::unexpected(opened.error());
                 return log.failed() ? view_of_failed(log) : log.file;
             };
+            if (!segment.failed_snapshot)
+                segment.failed_snapshot = std::make_shared<std::atomic_flag>();
             return Snapshot::Origin{open,
                                     segment.file.path(),
                                     segment.file.salt(),
-                                    places_.at({segment.group, segment.writer})};
+                                    places_.at({segment.group, segment.writer}),
+                                    segment.failed_snapshot};
         };
         return Snapshot::make(
             std::move(description_), samples, origin_of, store_.options_.limits.open_files / 4);

@@ -18,6 +18,7 @@
 #include "store/tables/wear_meter.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <deque>
 #include <functional>
 #include <memory>
@@ -276,6 +277,11 @@ struct Segment {
             copies, arrival, {}, [](const auto& copy) { return copy.first; });
     }
     bool unreadable{false};  // a read has found damage: compaction leaves it alone
+    // The same for a snapshot, which another thread may read. Null until the first one.
+    std::shared_ptr<std::atomic_flag> failed_snapshot{};
+    [[nodiscard]] bool is_damaged() const {
+        return unreadable || (failed_snapshot && failed_snapshot->test());
+    }
     bool obsolete{false};    // waits to be removed: on the list of the group's work
     bool in_job{false};      // a job that runs syncs it
     [[nodiscard]] std::uint64_t dead_bytes() const { return sample_bytes - live_bytes; }

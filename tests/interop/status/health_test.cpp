@@ -113,7 +113,8 @@ TEST_CASE("export takes what can be read from a disk that is full, or damaged") 
         expect_text(ran.output, "1 sample of 1 topic");
 
         console.type("rm state/tmp.*");
-        console.await_text(check, "Healthy");
+        console.await_text(check, "Running, but needs attention");
+        expect_text(console.run(strict_check).output, "/map: ");
     });
 }
 
@@ -138,7 +139,7 @@ TEST_CASE("the health check passes once a refused publisher has gone, and the st
             console.await_text(check, "unhealthy: /map (full)");
         }
         slam.end(Fate::ended);
-        console.await_text(check, "Healthy");
+        console.await_text(check, "Running, but needs attention");
         console.restart_after("true");
         expect_status(console, check, 0);
         expect_text(console.run(strict_check).output, "needs attention:\n  /map: ");
