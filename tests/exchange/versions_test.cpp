@@ -96,6 +96,9 @@ TEST_CASE("a pin outlasts a disk limit that leaves no space for it") {
                        "limits: {total_bytes_disk: 90000, sample_size: 65536}\n"
                        "topics:\n  - {topic: /map, storage: disk}\n");
     robot.start();
+    const std::string newer = robot.file_with({latched("rt/map", "newer")});
+    CHECK_THAT(failed(70, robot.tool({"import", newer})), Contains("cannot be saved as a version"));
+    succeeded(robot.tool({"purge", "/map"}));
     import_floors(robot, {"newer"});
     const auto pin = control::get({robot.socket()}, "rt/map", 1);
     REQUIRE(pin);

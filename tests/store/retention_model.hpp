@@ -31,6 +31,9 @@ class RetentionModel {
 
     // False when the sample is refused.
     bool retain(Item item, bool is_elsewhere = false) {
+        // Without a key, an unregister would take the place of the value.
+        if (!keyed_ && item.operation == 2 && contract_.history == ContractHistory::keep_last)
+            return item.bytes <= contract_.max_bytes;
         if (!keyed_) item.instance = 0;
         if (!keyed_ || !item.instance) item.operation = 0;  // counts like any sample
         if (item.operation != 0) return retain_operation(item, is_elsewhere);

@@ -145,11 +145,10 @@ TEST_CASE("instances of a store at rest: keys, states, what is kept") {
     const Ran table = run_tool({"instances", "rt/robots", "--state-dir", folder.state()});
     CHECK(table.status == 0);
     CHECK_THAT(table.output, Contains("KEY") && Contains("alive") && Contains("00000001"));
-    // Of the newest sample of either instance, as its payload says it.
-    CHECK_THAT(table.output, Contains(" 5 ") && Contains(" 6 "));
     const Ran json = run_tool({"instances", "rt/robots", "--state-dir", folder.state(), "--json"});
     CHECK_THAT(json.output,
                Contains(R"("total":2)") && Contains(R"("samples":2)") &&
+                   Contains(R"("key":"0")") && Contains(R"("key":"1")") &&
                    Contains(R"("state":"alive")") && Contains(R"("key_hash":"00000001)"));
 }
 

@@ -22,11 +22,9 @@ std::string option_of(const std::string& limit) {
 
 std::string cure_of_limit(const std::string& limit) {
     if (limit.starts_with("limits.")) return fmt::format("raise {}, and write them again", limit);
-    // The defaults of the two are equal, so the other would be reached next.
-    const bool is_count = limit == "max_instances" || limit == "max_samples";
     return fmt::format(
         "raise {} in a rule for the topic, or in default_contract, and write them again",
-        is_count ? "contract.max_instances and contract.max_samples" : option_of(limit));
+        option_of(limit));
 }
 
 ServeReason cause_and_cure(const Loss& loss) {

@@ -29,8 +29,8 @@ void check_loss_is_named(const World& world, const Words& parts) {
     check_output(world, {"readers", "table", "--json"}, {R"("state":"incomplete")"});
 }
 
-TEST_CASE("12,000 keys with the default QoS name the limit that evicts, and its option") {
-    World world;
+TEST_CASE("12,000 keys name the configured limit that evicts, and its option") {
+    World world("", "default_contract: { max_instances: 10000 }\n");
     world.start_daemon();
     const Peer writer =
         publish(world,

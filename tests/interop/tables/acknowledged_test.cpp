@@ -167,8 +167,9 @@ TEST_CASE("a log that was unreadable at one start has each sample once at the ne
     // The writer has sent its samples again, or has said that it no longer has them.
     REQUIRE(test::wait_until(
         [&] {
-            return kept_samples(world, "Log") == 20 ||
-                   strict_check(world).find("dismiss Log") != std::string::npos;
+            return ask_daemon(world, {"writers", "Log"}).find(R"("committed":20)") !=
+                       std::string::npos ||
+                   world.daemon().output().find("event=TopicIncomplete") != std::string::npos;
         },
         patience));
     state::end_last_writer(world, *writer, "Log", Fate::ended);

@@ -182,6 +182,12 @@ TEST_CASE("every output name of the releases is still there") {
     const Lines names = names_of_releases();
     ReleasedWorld world("8b536544/store-sigterm");
     std::filesystem::create_directory(world.directory() / "conf.d");  // for `keep`
+    // The releases had these limits by default, and without one the JSON value is "unlimited".
+    world.configure("",
+                    std::regex_replace(
+                        test::content_of(test::source_path("tests/released/8b536544/store.yaml")),
+                        std::regex("default_contract: \\{"),
+                        "$& max_samples: 10000, max_instances: 10000,"));
     // The store has each writer's end as a monotonic time, and `ended_ns` is omitted for a time in
     // the future. A year is more than the uptime of the machine that recorded the store.
     world.start_daemon_with({"unshare", "--time", "--monotonic", "31536000"});
