@@ -322,6 +322,18 @@ bool PutTable::save_replaced(Put& put, const TopicReplacement& change, Out& out)
     return put.outcome && is_quiet(put).value_or(false);
 }
 
+Status PutTable::commit_folders(const PutFolders& folders, FileSystem& files, Reached& reached) {
+    if (auto prepared = folders.prepare(files); !prepared) return prepared;
+    reached = Reached::unknown;
+    if (auto committed = folders.commit(files); !committed) {
+        if (folders.withdraw(files)) reached = Reached::withdrawn;
+        return committed;
+    }
+    if (auto moved = folders.move_files(files); !moved) return moved;
+    reached = Reached::moved;
+    return folders.finish(files);
+}
+
 void PutTable::add_commit(Put& put, SyncWork& job, Out& out) {
     auto quiet = put.outcome ? is_quiet(put) : tl::unexpected(put.outcome.error());
     if (quiet.value_or(false)) {
@@ -357,13 +369,7 @@ void PutTable::add_commit(Put& put, SyncWork& job, Out& out) {
         committer_.save_record({0, record.kind, record.key, record.value, true}, out);
     const auto reached = std::make_shared<Reached>(Reached::nothing);
     chore.steps.emplace_back([folders = put.staged.folders(), reached](FileSystem& files) {
-        if (auto prepared = folders.prepare(files); !prepared) return prepared;
-        *reached = Reached::unknown;
-        Status done = folders.commit(files);
-        if (!done && folders.withdraw(files)) *reached = Reached::withdrawn;
-        if (done) done = folders.move_files(files);
-        if (done) *reached = Reached::moved;
-        return done ? folders.finish(files) : done;
+        return commit_folders(folders, files, *reached);
     });
     chore.done = [this, &put, reached](const Status& outcome, Out& to) {
         end_commit(put, outcome, *reached, to);

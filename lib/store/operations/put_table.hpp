@@ -100,6 +100,8 @@ class PutTable : private PutTableParts {
     // False until the state that the put replaces is a durable version, or needs none.
     [[nodiscard]] bool save_replaced(Put& put, const TopicReplacement& change, Out& out);
     void add_commit(Put& put, SyncWork& job, Out& out);
+    // Runs in a sync job.
+    static Status commit_folders(const PutFolders& folders, FileSystem& files, Reached& reached);
     void end_commit(Put& put, const Status& outcome, Reached reached, Out& out);
     void add_leftovers(SyncWork& job);
     void set_being_replaced(const std::string& topic, bool is_being_replaced);

@@ -353,6 +353,22 @@ void SampleReader::add_listed(const Group& group,
     sample.is_held = sample.lifecycle == Lifecycle::unregister && known->second.is_held;
 }
 
+void SampleReader::fill_sample(const Group& group,
+                               const Wanted& wanted,
+                               const SampleFrame& frame,
+                               ReadSample& sample) const {
+    const SampleIndex::Entry& entry = wanted.entry;
+    sample.retained = true;
+    sample.meta = meta_of(frame, group.writers[segments_[entry.log].writer].guid);
+    if (entry.instance != SampleIndex::none) {
+        if (group.meta.key.keyed)
+            sample.meta.key = aliased_key(groups_, group, *wanted.index, entry.instance);
+        sample.is_newest = entry.next == SampleIndex::none;
+    }
+    sample.received = frame.received;
+    sample.payload = frame.payload;
+}
+
 void SampleReader::read_frames(Group& group,
                                std::vector<Wanted>& wanted,
                                std::vector<ReadSample>& samples,
@@ -387,14 +403,7 @@ void SampleReader::read_frames(Group& group,
                 decode_sample_frame(
                     ByteView(buffer).subspan(skip, size), segment.file.salt(), frame) &&
                 frame.arrival == one.entry.arrival) {
-                result.retained = true;
-                result.meta = meta_of(frame, group.writers[segment.writer].guid);
-                if (group.meta.key.keyed && one.entry.instance != SampleIndex::none)
-                    result.meta.key = aliased_key(groups_, group, *one.index, one.entry.instance);
-                result.is_newest =
-                    one.entry.instance != SampleIndex::none && one.entry.next == SampleIndex::none;
-                result.received = frame.received;
-                result.payload = frame.payload;
+                fill_sample(group, one, frame, result);
                 continue;
             }
             result.is_unreadable = true;

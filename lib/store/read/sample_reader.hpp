@@ -38,6 +38,10 @@ class SampleReader : private StoreContext {
                     WallTime now,
                     std::unordered_map<std::uint64_t, Holders>& holders,
                     SamplesListed& answer) const;
+    void fill_sample(const Group& group,
+                     const Wanted& wanted,
+                     const SampleFrame& frame,
+                     ReadSample& sample) const;
     void read_frames(Group& group,
                      std::vector<Wanted>& wanted,
                      std::vector<ReadSample>& samples,

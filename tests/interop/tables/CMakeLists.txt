@@ -1,6 +1,6 @@
 # Applications that keep a table with the headers of lib/client. See table_script.hpp.
 find_package(CycloneDDS REQUIRED)
-idlc_generate(TARGET tables_idl FILES tables.idl)
+idlc_generate(TARGET tables_idl FILES ${CMAKE_SOURCE_DIR}/tests/peers/tables.idl)
 # Generated code in a library of its own, so that our warnings do not apply to it.
 add_library(tables_types STATIC $<TARGET_PROPERTY:tables_idl,INTERFACE_SOURCES>)
 add_dependencies(tables_types tables_idl_generate)
