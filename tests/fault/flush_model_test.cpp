@@ -203,4 +203,9 @@ TEST_CASE("a dispose between an evicted value and a later one is retained alike 
     Trial(40'707'907).run();
 }
 
+// In this schedule a smaller value replaces a flushed one, and is itself replaced before the flush.
+TEST_CASE("a value that is never flushed does not change what max_bytes evicts at the start") {
+    Trial(438'014'851).run();
+}
+
 }  // namespace flush_model_test

@@ -424,8 +424,11 @@ void Appender::write_sample(Group& group, LogId id, Incoming& sample) {
     if (group.has_dropped || sample.entry->reports_storage) note_stored(group, sample);
     if (evictor_.pending().empty()) return;
     note_evictions(group, sample, displaced);
-    if (segment.is_buffer && (!displaced.limit.empty() || !displaced.ended.empty() ||
-                              has_irregular_victim(group, sample)))
+    // A flush skips replaced values. Without a smaller one, recovery could reach max_bytes and
+    // evict other instances.
+    const bool counts_bytes = group.meta.key.keyed && sample.contract(group).max_bytes != unlimited;
+    if (segment.is_buffer && (counts_bytes || !displaced.limit.empty() ||
+                              !displaced.ended.empty() || has_irregular_victim(group, sample)))
         buffer_.note_irregular_eviction(group);
     evictor_.account_replaced(group, sample.indexed.arrival, segment, key);
 }
