@@ -52,6 +52,7 @@ Lines map_page(const Settings& settings) {
     import_map(world, side, 89);
     const auto web = start_tool(world, {"web", "--listen", "127.0.0.1:7480"});
     need_line(*web, "http://");
+    const std::string address = web->lines().front();
 
     const std::string name = (world.directory() / "exported").string();
     const double exported = median_ms_of(settings, [&] {
@@ -60,7 +61,8 @@ Lines map_page(const Settings& settings) {
             world, {"export", "--map", name, "--force", "--topic", "/map", "--version", "1"}));
     });
     const std::string get = fmt::format(
-        R"(exec 3<>/dev/tcp/127.0.0.1/7480; printf 'GET /api/messages?{}/rt/map HTTP/1.0\r\nHost: localhost\r\n\r\n' >&3; grep -c 'Version 1' <&3)",
+        R"(exec 3<>/dev/tcp/127.0.0.1/7480; printf 'GET {}api/messages?{}/rt/map HTTP/1.0\r\nHost: localhost\r\n\r\n' >&3; grep -c 'Version 1' <&3)",
+        address.substr(address.find('/', address.rfind(':'))),
         world.domain());
     const double shown = median_ms_of(settings, [&] {
         need_end(*world.start("bash", {"-c", get}));

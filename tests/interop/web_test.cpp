@@ -61,7 +61,11 @@ class Web {
         address_ = *line;
     }
     [[nodiscard]] const std::string& address() const { return address_; }
-    [[nodiscard]] std::string port() const { return address_.substr(17, address_.size() - 18); }
+    [[nodiscard]] std::string port() const {
+        return address_.substr(17, address_.find('/', 17) - 17);
+    }
+    // Without its last slash.
+    [[nodiscard]] std::string path() const { return address_.substr(address_.find('/', 17), 33); }
     Process& process() { return process_; }
 
     // What comes back for a request, to its end.
@@ -84,8 +88,8 @@ class Web {
         return answer;
     }
     [[nodiscard]] std::string get(const std::string& target) const {
-        return send(
-            fmt::format("GET {} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n", target));
+        return send(fmt::format("GET {} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n",
+                                path() + target));
     }
     // The same once it contains all of that, or when patience ends.
     [[nodiscard]] std::string get_until(const std::string& target, const Words& expected) const {
@@ -191,7 +195,8 @@ TEST_CASE("the server of the page refuses what it is not for, and ends when it i
     CHECK_THAT(
         web.send("GET /api/overview HTTP/1.1\r\nHost: evil.example\r\nConnection: close\r\n\r\n"),
         Contains("HTTP/1.1 421 ") && !Contains("headline"));
-    CHECK_THAT(web.send("HEAD / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"),
+    CHECK_THAT(web.send("HEAD " + web.path() +
+                        "/ HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"),
                Contains("200 OK") && Contains("Content-Length: ") && !Contains("html>"));
     CHECK_THAT(web.send("DELETE / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"),
                Contains("HTTP/1.1 405 "));
@@ -207,6 +212,21 @@ TEST_CASE("the server of the page refuses what it is not for, and ends when it i
     const auto ended = web.process().wait(patience);
     REQUIRE(ended);
     CHECK(ended->status == 0);
+}
+
+TEST_CASE("only the address that web has printed opens the page", "[web]") {
+    const World world;
+    const Web web(world);
+    const Web other(world);
+    CHECK_THAT(web.address(), Catch::Matches("http://127.0.0.1:[0-9]+/[0-9a-f]{32}/"));
+    for (const std::string& path :
+         {std::string(), other.path(), web.path().substr(0, 32), web.path() + "0"}) {
+        for (const char* target : {"/", "/page.js", "/api/overview", "/api/messages?0/rt/map"}) {
+            CHECK_THAT(
+                web.send(fmt::format("GET {}{} HTTP/1.0\r\nHost: localhost\r\n\r\n", path, target)),
+                Contains(" 403 ") && !Contains(web.path()));
+        }
+    }
 }
 
 // What a browser has after it loaded the page; or a picture of it, in a file.

@@ -78,7 +78,7 @@ std::string Console::page(const std::string& path) const {
         fmt::format(
             R"(exec 3<>/dev/tcp/127.0.0.1/{}; printf 'GET {} HTTP/1.0\r\nHost: localhost\r\n\r\n' >&3; cat <&3; echo)",
             std::stoi(address.substr(address.rfind(':') + 1)),
-            path),
+            address.substr(address.find('/', address.rfind(':')), 33) + path),
         path.starts_with("/api/messages") ? "\"versions\"" : "\"daemon\"");
 }
 

@@ -46,9 +46,10 @@ std::string messages_on_page(const World& world, Words words) {
     test::Process web({test::program_path("durabilityctl"), words, {}});
     const std::string url = web.wait_line("http://127.0.0.1:", patience).value_or(":0");
     const std::string script = fmt::format(
-        "exec 3<>/dev/tcp/127.0.0.1/{}; printf 'GET /api/messages?{}/rt/map HTTP/1.0\\r\\n"
+        "exec 3<>/dev/tcp/127.0.0.1/{}; printf 'GET {}api/messages?{}/rt/map HTTP/1.0\\r\\n"
         "Host: localhost\\r\\n\\r\\n' >&3; cat <&3; echo",
         std::stoi(url.substr(url.rfind(':') + 1)),
+        url.substr(url.find('/', url.rfind(':'))),
         world.domain());
     std::string answer;
     // The server knows no store until the daemon has first answered it.

@@ -3,6 +3,7 @@
 #include "durabilityctl/sources/source.hpp"
 #include "durabilityctl/web/server.hpp"
 #include "durabilityctl/web/site.hpp"
+#include "durabilityctl/web/token.hpp"
 
 #include "base/clock.hpp"
 
@@ -19,7 +20,9 @@ Outcome run_web(const Arguments& arguments) {
         if (!parsed) return tl::unexpected(parsed.error());
         at = *parsed;
     }
-    Site site(is_loopback(at), arguments.show_protected, socket_path(arguments));
+    const auto secret = new_secret_path();
+    if (!secret) return tl::unexpected(secret.error());
+    Site site(is_loopback(at), arguments.show_protected, socket_path(arguments), *secret);
     const auto look = [&]() -> std::function<void()> {
         auto status = ask_again<ServiceStatus>(arguments, control::Request{});
         std::vector<control::EventText> events;

@@ -131,7 +131,7 @@ async function look_at_messages(path, said) {
   if (is_other) messages = {version: path + ' ', list: []};
   const begun = Date.now();
   messages.next = begun + longest_wait;
-  const {messages: list, older, problem, versions} = await ask('/api/messages?' + path);
+  const {messages: list, older, problem, versions} = await ask('api/messages?' + path);
   const remark = problem || (older ? `and ${older} older` : list.length ? '' : 'No message is stored.');
   messages = {version, list, versions, remark, next: Date.now() + 1000 + 10 * (Date.now() - begun)};
   look();
@@ -289,7 +289,7 @@ let left = null;  // the topic that was open before, when another address was go
 
 async function ask(target) {
   const answer = await fetch(target, {signal: AbortSignal.timeout(longest_wait)}).catch(() => {
-    throw new Error('durabilityctl web does not answer. This page resumes when it is restarted.');
+    throw new Error('durabilityctl web does not answer. Start it again, and open the address that it prints.');
   });
   if (!answer.ok) throw new Error(await answer.text());
   return answer.json();
@@ -311,7 +311,7 @@ async function look() {
   const path = topic_path();
   ++looks;
   try {
-    const said = await ask(path ? '/api/topic?' + path : '/api/overview');
+    const said = await ask(path ? 'api/topic?' + path : 'api/overview');
     if (path !== topic_path()) return;
     if (path) look_at_messages(path, said).catch((error) => report(error.message, 'offline'));
     if (path) topic(said); else overview(said);

@@ -191,7 +191,7 @@ Result<tcp::endpoint> endpoint_of(const ListenAt& at) {
 std::string url_of(const tcp::endpoint& at) {
     const std::string address = at.address().to_string();
     return fmt::format(
-        "http://{}:{}/", at.address().is_v6() ? "[" + address + "]" : address, at.port());
+        "http://{}:{}", at.address().is_v6() ? "[" + address + "]" : address, at.port());
 }
 
 Error cannot_listen(const ListenAt& at, const boost::system::error_code& error) {
@@ -255,7 +255,7 @@ Status serve(const ListenAt& at,
     asio::steady_timer timer(shared.loop);
     look_again(shared, timer, look);
     accept(shared, acceptor);
-    ready(url_of(acceptor.local_endpoint()));
+    ready(url_of(acceptor.local_endpoint()) + site.secret_path() + '/');
     shared.loop.run();
     return {};
 }

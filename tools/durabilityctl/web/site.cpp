@@ -2,6 +2,7 @@
 
 #include "durabilityctl/web/files.hpp"
 #include "durabilityctl/web/messages.hpp"
+#include "durabilityctl/web/token.hpp"
 #include "state/store_sources.hpp"
 
 #include "config/quantity.hpp"
@@ -65,15 +66,20 @@ std::variant<WebAnswer, Site::Later> Site::answer(const WebRequest& request, Wal
     }
     if (request.method != "GET" && request.method != "HEAD")
         return refusal(405, "This page is read-only: it accepts GET and HEAD.");
+    if (!has_secret_path(request.target, secret_path_ + '/'))
+        return refusal(
+            403,
+            "Open the whole address that durabilityctl web has printed. It is new at each start.");
+    const std::string target = request.target.substr(secret_path_.size());
     // Links from other programs often carry a query, which the page does not need.
-    const std::string path = request.target.substr(0, request.target.find('?'));
+    const std::string path = target.substr(0, target.find('?'));
     for (const PageFile& file : page_files) {
         if (file.path == path) return WebAnswer{200, file.type, std::string(file.text)};
     }
     if (path == "/api/overview") return json_answer(overview_json(seen_));
-    if (const auto id = topic_behind("/api/topic?", request.target))
+    if (const auto id = topic_behind("/api/topic?", target))
         return json_answer(topic_json(seen_, *id, now));
-    if (const auto id = topic_behind("/api/messages?", request.target)) {
+    if (const auto id = topic_behind("/api/messages?", target)) {
         const state::DomainFolder folder{
             id->domain,
             fmt::format("{}/{}", seen_.status.store_directory, id->domain),

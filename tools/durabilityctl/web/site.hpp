@@ -30,9 +30,17 @@ class Site {
 
     // `is_local`: reached from this machine only. A page of others, whose name was made to mean
     // this machine (DNS rebinding), is then known by the host that it names, and gets nothing.
-    // `shows_protected`: see messages_json(). `socket` is the daemon's.
-    explicit Site(bool is_local, bool shows_protected = false, std::string socket = {})
-        : is_local_(is_local), shows_protected_(shows_protected), socket_(std::move(socket)) {}
+    // `shows_protected`: see messages_json(). `socket` is the daemon's. All is below `secret_path`.
+    explicit Site(bool is_local,
+                  bool shows_protected = false,
+                  std::string socket = {},
+                  std::string secret_path = {})
+        : is_local_(is_local),
+          shows_protected_(shows_protected),
+          socket_(std::move(socket)),
+          secret_path_(std::move(secret_path)) {}
+
+    [[nodiscard]] const std::string& secret_path() const { return secret_path_; }
 
     // What the daemon said, and its latest events.
     void learn(const Result<control::StatusReply>& status,
@@ -46,6 +54,7 @@ class Site {
     bool is_local_;
     bool shows_protected_;
     std::string socket_;
+    std::string secret_path_;
     Seen seen_;
 };
 
