@@ -181,6 +181,7 @@ pass_on_the_keystore() {
 
     expect $keystore/enclaves/durabilityd/key.pem run_once find $keystore
     ! grep ca.key.pem "$logs/said.log" || fail "the container has the key of the authority"
+    ! grep enclaves/node "$logs/said.log" || fail "the container has the enclave of a node"
     reboot_host
     start_container
     publish secret && crash "$publisher"

@@ -50,10 +50,14 @@ services:
         source: ${CYCLONEDDS_FILES:-/dev/null}
         target: ${CYCLONEDDS_FILES:-/run/ros/cyclonedds}
         read_only: true
-      # The keystore without its folder "private", which holds the keys of the certificate authorities.
+      # Of the keystore, only the daemon's own enclave and the public files that it links to.
       - type: bind
-        source: ${ROS_SECURITY_KEYSTORE:-/dev/null}${ROS_SECURITY_KEYSTORE:+/enclaves}
-        target: ${ROS_SECURITY_KEYSTORE:-/run/ros}/enclaves
+        source: ${ROS_SECURITY_KEYSTORE:-/dev/null}${ROS_SECURITY_KEYSTORE:+/enclaves/durabilityd}
+        target: ${ROS_SECURITY_KEYSTORE:-/run/ros}/enclaves/durabilityd
+        read_only: true
+      - type: bind
+        source: ${ROS_SECURITY_KEYSTORE:-/dev/null}${ROS_SECURITY_KEYSTORE:+/enclaves/governance.p7s}
+        target: ${ROS_SECURITY_KEYSTORE:-/run/ros}/enclaves/governance.p7s
         read_only: true
       - type: bind
         source: ${ROS_SECURITY_KEYSTORE:-/dev/null}${ROS_SECURITY_KEYSTORE:+/public}
