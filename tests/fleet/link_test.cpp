@@ -399,9 +399,14 @@ TEST_CASE_METHOD(Fleet, "a purged topic of the site is received again") {
     CHECK(robot.daemon.value("site_map") == "site 1");
 }
 
-TEST_CASE_METHOD(Fleet, "a secured topic needs its exact name and TLS") {
+TEST_CASE_METHOD(Fleet, "a secured topic needs the operator's consent and TLS") {
     robot.daemon.publish("dock", "secret").facts.is_protected = true;
     robot.daemon.publish("map", "secret").facts.is_protected = true;
+    run_for(3s);
+    // A bundle has the exact name in `send`.
+    CHECK(stored("r1", "map") == "map 1");
+    robot.policy.secured = {{"map"}};
+    robot.start();
     run_for(3s);
     CHECK(stored("r1", "dock").empty());
     CHECK(stored("r1", "map") == "secret");

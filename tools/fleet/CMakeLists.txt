@@ -21,7 +21,7 @@ if(DURABILITYD_FLEET_OBSTACLE)
 endif()
 
 durability_fleet_library(durability_fleet_program FOLDERS pki nats local provisioning commands
-    LIBS durability_fleet_protocol durability::state
+    LIBS durability_fleet_protocol durability::state durability::security
          PRIVATE durability_ctl_caller OpenSSL::Crypto ${DURABILITYD_NATS_LIBRARY} PkgConfig::LIBSYSTEMD Boost::program_options)
 target_include_directories(durability_fleet_program SYSTEM PRIVATE ${DURABILITYD_NATS_INCLUDE})
 add_executable(durability-fleet main.cpp)

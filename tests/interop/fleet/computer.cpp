@@ -50,7 +50,11 @@ Computer::Computer(const NatsServers& servers, std::string name, const Computer*
 }
 
 std::string Computer::settings() const {
-    return fmt::format("{}send: {}\nreceive: {}\n", servers_.settings_of(name_), sent_, received_);
+    return fmt::format("{}send: {}\nsend_secured: {}\nreceive: {}\n",
+                       servers_.settings_of(name_),
+                       sent_,
+                       secured_,
+                       received_);
 }
 
 void Computer::start_link(const std::string& max_rate) {

@@ -35,6 +35,7 @@ class Computer {
     // For the next start of the link.
     void rename(const std::string& name) { name_ = name; }
     void send(const std::string& topic) { sent_ = topic; }
+    void send_secured(const std::string& topic) { secured_ = topic; }
     void receive(const std::string& topic) { received_ = topic; }
     void start_link(const std::string& max_rate = "unlimited");
     [[nodiscard]] pid_t link_pid() const { return link_->pid(); }
@@ -67,6 +68,7 @@ class Computer {
     const NatsServers& servers_;
     std::string name_;
     std::string sent_{name_ == "site" ? "/site_map" : "/map"};
+    std::string secured_{"[]"};
     std::string received_{name_ == "site" ? "[]" : "/site_map"};
     std::shared_ptr<World> world_;
     std::unique_ptr<test::Process> link_;

@@ -1,11 +1,18 @@
 // TLS and rights as `server-config` sets them up, and what a member with a wrong set-up is told.
 #include "../security/secured_world.hpp"
 #include "computer.hpp"
+#include "fleet/nats/jetstream.hpp"
+#include "fleet/protocol/head.hpp"
+
+#include "base/byte_strings.hpp"
 
 #include <catch2/catch.hpp>
+#include <fmt/format.h>
 
 #include <fstream>
 #include <set>
+
+#include <nats/nats.h>
 
 namespace durability::interop::fleet_rights_test {
 
@@ -36,6 +43,88 @@ TEST_CASE("a robot's certificate gives no access to another robot or to the stre
     CHECK(status_of(servers, "r1").at("topics").size() == 1);
 }
 
+// A member's connection to the test's own server.
+struct Login {
+    Login(const NatsServers& servers, const std::string& name)
+        : settings(fleet::parse_settings(servers.path("fleet.yaml"), servers.settings_of(name))
+                       .value()) {
+        REQUIRE(stream.connect(0).has_value());
+    }
+    fleet::Stream::Message read(const std::string& subject) {
+        return stream.read(subject).value().value();
+    }
+
+    // Has the server send its answer to `request` to the subject `reply`.
+    void redirect(const std::string& request, const std::string& reply) const {
+        natsOptions* options = nullptr;
+        REQUIRE(natsOptions_Create(&options) == NATS_OK);
+        natsOptions_SetURL(options, ("nats://" + settings.servers.front().text()).c_str());
+        natsOptions_SetSecure(options, true);
+        const fleet::TlsFiles& tls = settings.tls.value();
+        natsOptions_LoadCATrustedCertificates(options, tls.ca.c_str());
+        natsOptions_LoadCertificatesChain(options, tls.certificate.c_str(), tls.key.c_str());
+        natsConnection* connection = nullptr;
+        CHECK(natsConnection_Connect(&connection, options) == NATS_OK);
+        CHECK(natsConnection_PublishRequest(connection, request.c_str(), reply.c_str(), "", 0) ==
+              NATS_OK);
+        CHECK(natsConnection_Flush(connection) == NATS_OK);
+        natsConnection_Destroy(connection);
+        natsOptions_Destroy(options);
+    }
+
+    fleet::Settings settings;
+    fleet::JetStream stream{settings};
+};
+
+TEST_CASE("a member cannot replace the state of another one, or of the site") {
+    const std::string owner = GENERATE("r1", "site");
+    const std::string source = GENERATE("dur.r2.head", "dur.r2.absent", "dur.site.head");
+    CAPTURE(owner, source);
+    const NatsServers servers;
+    servers.set_up();
+    const std::string subject = fleet::head_subject(owner);
+    Login site(servers, "site");
+    Login victim(servers, owner);
+    Login other(servers, "r2");
+    REQUIRE(site.stream.write("dur.site.head", bytes_of("of the site"), {}).has_value());
+    const std::uint64_t own = victim.stream.write(subject, bytes_of("own"), {}).value();
+    REQUIRE(other.stream.write("dur.r2.head", bytes_of("forged"), {}).has_value());
+    REQUIRE(Login(servers, "site").read(subject).bytes.size() == 3);
+
+    other.redirect(fmt::format("$JS.API.DIRECT.GET.{}.{}", fleet::stream_name, source), subject);
+    // A server that checks reply subjects leaves the message as it is.
+    const bool is_overwritten =
+        test::wait_until([&] { return site.read(subject).sequence != own; }, 5s);
+    CHECK((is_overwritten || !servers.is_version_2_9()));
+    const fleet::Stream::Message found = Login(servers, "site").read(subject);
+    CHECK(found.bytes.size() == (is_overwritten ? 0 : 3));
+    // The owner can write its state again.
+    CHECK(victim.stream.write(subject, bytes_of("own"), found.sequence).has_value());
+    CHECK(site.read(subject).bytes.size() == 3);
+}
+
+TEST_CASE("a signature holds only for its subject, its bytes and its owner") {
+    using Verdict = fleet::Signer::Verdict;
+    const NatsServers servers;
+    const auto signer_of = [&](const std::string& name) {
+        return fleet::Signer::load({servers.path("ca.pem"),
+                                    servers.path(name + ".pem"),
+                                    servers.path(name + ".key")})
+            .value();
+    };
+    const auto check =
+        [&](const std::string& signer, const std::string& subject, std::string_view text) {
+            return signer_of("r2").check(
+                "dur.r1.head", bytes_of("head"), signer_of(signer).sign(subject, bytes_of(text)));
+        };
+    CHECK(check("r1", "dur.r1.head", "head") == Verdict::valid);
+    CHECK(check("site", "dur.r1.head", "head") == Verdict::valid);
+    CHECK(check("r2", "dur.r1.head", "head") == Verdict::forged);
+    CHECK(check("r1", "dur.r1.rival", "head") == Verdict::forged);
+    CHECK(check("r1", "dur.r1.head", "other") == Verdict::forged);
+    CHECK(check("foreign", "dur.r1.head", "head") == Verdict::unknown);
+}
+
 TEST_CASE("a wrong TLS set-up is refused with its fix") {
     const NatsServers servers;
     servers.set_up();
@@ -57,7 +146,7 @@ TEST_CASE("a wrong TLS set-up is refused with its fix") {
     CHECK_THAT(status_with("name: r1\nservers: 127.0.0.1\ntls: none\n"), Contains("set up 'tls'"));
 }
 
-TEST_CASE("a secured topic leaves the robot only by its name, and keeps its protection") {
+TEST_CASE("a secured topic leaves the robot only with consent, and keeps its protection") {
     const NatsServers servers;
     servers.set_up();
     const SecuredWorld keys;
@@ -80,6 +169,7 @@ TEST_CASE("a secured topic leaves the robot only by its name, and keeps its prot
     Computer neighbour(servers, "r2");
     secure(neighbour.world());
     neighbour.send(node.topic());
+    neighbour.send_secured(node.topic());
     neighbour.start_link();
     Computer robot(servers, "r1");
     World& world = robot.world();
@@ -91,12 +181,13 @@ TEST_CASE("a secured topic leaves the robot only by its name, and keeps its prot
     REQUIRE(not_acknowledged(*writer) == "");
     meet(*writer, Fate::ended);
     REQUIRE(kept_samples(world, node.topic()) == 3);
-    robot.send("latched_*");
+    robot.send(node.topic());
     robot.start_link();
     robot.await("event=TopicNotSent");
     CHECK(status_of(servers, "r1").at("topics").empty());
+    CHECK(robot.has_said("send_secured"));
     robot.kill_link();
-    robot.send(node.topic());
+    robot.send_secured(node.topic());
     robot.start_link();
     robot.await("event=TopicSent");
 

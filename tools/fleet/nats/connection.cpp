@@ -127,9 +127,18 @@ Buffer data_of(const natsMsg* message) {
 
 Connection::Reply reply_of(natsMsg* message) {
     Connection::Reply reply{data_of(message), {}};
-    for (const char* key : {"Status", "Description", "Nats-Sequence", "Nats-Time-Stamp"}) {
-        const char* value = nullptr;
-        if (natsMsgHeader_Get(message, key, &value) == NATS_OK) reply.headers[key] = value;
+    for (const char* key : {"Status",
+                            "Description",
+                            "Nats-Sequence",
+                            "Nats-Time-Stamp",
+                            Connection::certificates_header,
+                            Connection::signature_header}) {
+        const char** raw = nullptr;
+        int count = 0;
+        if (natsMsgHeader_Values(message, key, &raw, &count) != NATS_OK) continue;
+        const std::unique_ptr<const char*, decltype(&std::free)> values(raw, std::free);
+        reply.headers[key] = std::span(raw, static_cast<std::size_t>(count)).back();
+        if (key == std::string_view("Nats-Sequence")) reply.has_repeated_sequence = count > 1;
     }
     return reply;
 }

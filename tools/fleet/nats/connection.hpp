@@ -22,8 +22,11 @@ class Connection {
     using Headers = std::map<std::string, std::string>;
     struct Reply {
         Buffer bytes;
-        Headers headers;
+        Headers headers;  // of a repeated one the last value, which is the server's
+        bool has_repeated_sequence{false};
     };
+    static constexpr const char* certificates_header = "Durability-Certificates";
+    static constexpr const char* signature_header = "Durability-Signature";
 
     // Tries the servers in turn, beginning with number `first` modulo their count. Errors:
     // configuration (the TLS files), permission, unavailable.

@@ -51,6 +51,12 @@ WallTime time_in(std::string text) {
     return WallTime(std::chrono::seconds{::timegm(&time)});
 }
 
+// A part needs no signature, because its head or pin list has its SHA-256.
+bool needs_signature(std::string_view subject) {
+    return subject.ends_with(".head") || subject.ends_with(".rival") ||
+           subject.ends_with(".pins.list");
+}
+
 std::string api_subject(std::string_view verb) {
     return fmt::format("$JS.API.STREAM.{}.{}", verb, stream_name);
 }
@@ -118,6 +124,7 @@ Status JetStream::connect(std::uint64_t random) {
     auto connection = Connection::open(settings_, random);
     if (!connection) return tl::unexpected(connection.error());
     connection_ = *std::move(connection);
+    signer_ = settings_.tls ? Signer::load(*settings_.tls) : std::nullopt;
     return {};
 }
 
@@ -152,12 +159,27 @@ Result<Connection::Reply> JetStream::request(const std::string& subject,
     return reply;
 }
 
+// The stream may hold unsigned messages of release 1.0.0. An answer of the server that was stored
+// shows by its headers, also if it repeats a message that was signed long ago.
+bool JetStream::is_authentic(const std::string& subject, Connection::Reply& reply) {
+    Connection::Headers& headers = reply.headers;
+    if (reply.has_repeated_sequence || !headers["Status"].empty()) return false;
+    if (!signer_ || !needs_signature(subject)) return true;
+    const Signer::Verdict verdict = signer_->check(
+        subject,
+        reply.bytes,
+        {headers[Connection::certificates_header], headers[Connection::signature_header]});
+    if (verdict == Signer::Verdict::valid) signed_subjects_.insert(subject);
+    return verdict == Signer::Verdict::valid ||
+           (verdict == Signer::Verdict::unknown && !signed_subjects_.contains(subject));
+}
+
 Result<std::optional<Stream::Message>> JetStream::read(const std::string& subject) {
     auto reply = request(fmt::format("$JS.API.DIRECT.GET.{}.{}", stream_name, subject), {});
     if (!reply) return tl::unexpected(reply.error());
     Connection::Headers& headers = reply->headers;
-    if (headers["Status"] == "404") return std::optional<Message>();
     const auto sequence = number_in(headers["Nats-Sequence"]);
+    if (!sequence && headers["Status"] == "404") return std::optional<Message>();
     if (!sequence) {
         return fail(Errc::unavailable,
                     fmt::format("read {}: the server says: {} {}",
@@ -165,6 +187,7 @@ Result<std::optional<Stream::Message>> JetStream::read(const std::string& subjec
                                 printable(headers["Status"]),
                                 printable(headers["Description"])));
     }
+    if (!is_authentic(subject, *reply)) reply->bytes.clear();
     return std::optional(
         Message{std::move(reply->bytes), *sequence, time_in(headers["Nats-Time-Stamp"])});
 }
@@ -174,6 +197,11 @@ Result<std::uint64_t> JetStream::write(const std::string& subject,
                                        std::optional<std::uint64_t> expected) {
     Connection::Headers headers;
     if (expected) headers[expected_sequence_header] = std::to_string(*expected);
+    if (signer_ && needs_signature(subject)) {
+        Signature signature = signer_->sign(subject, bytes);
+        headers[Connection::certificates_header] = std::move(signature.certificates);
+        headers[Connection::signature_header] = std::move(signature.value);
+    }
     const auto answer = answer_in(request(subject, bytes, headers));
     if (!answer) return tl::unexpected(answer.error());
     const std::uint64_t sequence = number_of(*answer, "seq");

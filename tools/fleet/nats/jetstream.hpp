@@ -2,10 +2,12 @@
 #pragma once
 
 #include "fleet/nats/connection.hpp"
+#include "fleet/pki/signer.hpp"
 #include "fleet/protocol/ports.hpp"
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -25,6 +27,7 @@ class JetStream final : public Stream {
     // All further functions need a connection.
     [[nodiscard]] Connection& connection() const { return *connection_; }
 
+    // A message that its owner has not written comes without its bytes.
     Result<std::optional<Message>> read(const std::string& subject) override;
     Result<std::uint64_t> write(const std::string& subject,
                                 ByteView bytes,
@@ -60,7 +63,11 @@ class JetStream final : public Stream {
                                       ByteView bytes,
                                       const Connection::Headers& headers = {});
 
+    [[nodiscard]] bool is_authentic(const std::string& subject, Connection::Reply& reply);
+
     const Settings& settings_;
+    std::optional<Signer> signer_;
+    std::set<std::string> signed_subjects_;  // whose owners are known to sign
     std::unique_ptr<Connection> connection_;
     bool is_server_alive_{false};
     // The longest silence within a request. It follows the duration of transfers, because a slow

@@ -20,8 +20,9 @@ bool Selection::names(const std::string& topic) const {
 }
 
 std::string Policy::objection(const std::string& topic, bool is_protected, bool is_confined) const {
-    if (is_protected && !send.names(topic))
-        return "it was recorded under DDS Security; to send it, list its exact name in 'send'";
+    if (is_protected && !secured.names(topic))
+        return "it was recorded under DDS Security, and the server would store it in clear text; "
+               "to send it, list its exact name in 'send_secured'";
     if (is_protected && !is_encrypted)
         return "it was recorded under DDS Security and would travel in clear text; set up 'tls'";
     // A robot's topics return only to that robot, but those of the site reach other hosts.

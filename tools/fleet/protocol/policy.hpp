@@ -25,6 +25,8 @@ struct Policy {
     std::uint64_t max_rate{256 * 1024};  // bytes a second, each way
     bool is_encrypted{true};             // the connection
     bool has_domain{false};              // the operator has chosen the DDS domain
+    // The topics of DDS Security that the operator lets the server store in clear text.
+    Selection secured{};
 
     // Two patterns can overlap. Such a topic has no owner, and goes neither way.
     [[nodiscard]] bool sends(const std::string& topic) const {

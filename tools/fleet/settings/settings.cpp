@@ -28,8 +28,8 @@ constexpr std::size_t largest_settings_file = 1024 * 1024;
 constexpr std::size_t most_patterns = 500;
 constexpr std::uint64_t lowest_rate = 8 * 1024;
 constexpr std::uint32_t highest_domain = 232;
-constexpr std::array<std::string_view, 8> option_names{
-    "name", "servers", "tls", "send", "receive", "every", "max_rate", "domain"};
+constexpr std::array<std::string_view, 9> option_names{
+    "name", "servers", "tls", "send", "send_secured", "receive", "every", "max_rate", "domain"};
 constexpr std::array<std::string_view, 3> tls_names{"ca", "certificate", "key"};
 constexpr std::string_view tls_hint =
     "write 'tls: { ca: FILE, certificate: FILE, key: FILE }', or 'tls: none' for clear text";
@@ -78,6 +78,7 @@ class SettingsReader {
         if (const Node* node = required(root, "tls", tls_hint)) read_tls(*node);
         if (const Node* node = option_of(root, "send"))
             read_topics(*node, "send", settings_.policy.send);
+        if (const Node* node = option_of(root, "send_secured")) read_secured(*node);
         if (const Node* node = option_of(root, "receive")) read_receive(*node);
         if (const Node* node = option_of(root, "every")) read_every(*node);
         if (const Node* node = option_of(root, "max_rate")) read_rate(*node);
@@ -220,6 +221,24 @@ class SettingsReader {
         });
     }
 
+    void read_secured(const Node& list) {
+        Policy& policy = settings_.policy;
+        for (const Node& node : items_of(list)) {
+            std::string pattern = read_pattern(node, "send_secured");
+            if (pattern.empty()) continue;
+            const auto name = exact_name(pattern);
+            if (!name) {
+                refuse(node,
+                       "send_secured",
+                       "is a pattern",
+                       "name each secured topic that may leave this computer");
+            } else if (!policy.send.matches(*name)) {
+                refuse(node, "send_secured", "is not selected by 'send'", "add it there too");
+            }
+            policy.secured.patterns.push_back(std::move(pattern));
+        }
+    }
+
     void read_receive(const Node& list) {
         if (settings_.policy.name == site_name && !items_of(list).empty()) {
             return report(list,
@@ -313,11 +332,14 @@ std::string to_text(const Settings& settings) {
                           yaml_quoted(settings.tls->key));
     }
     return fmt::format(
-        "name: {}\nservers: {}\ntls: {}\nsend: {}\nreceive: {}\nevery: {}\nmax_rate: {}\n{}",
+        "name: {}\nservers: {}\ntls: {}\nsend: {}\n{}receive: {}\nevery: {}\nmax_rate: {}\n{}",
         yaml_quoted(policy.name),
         quoted_list(servers),
         tls,
         quoted_list(policy.send.patterns),
+        policy.secured.patterns.empty()
+            ? ""
+            : fmt::format("send_secured: {}\n", quoted_list(policy.secured.patterns)),
         quoted_list(policy.receive.patterns),
         format_duration(policy.every),
         format_size(policy.max_rate),
