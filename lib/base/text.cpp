@@ -216,27 +216,30 @@ bool is_utf8(std::string_view text) {
     return true;
 }
 
-std::string printable(std::string_view foreign, std::size_t max_length) {
+namespace {
+
+// The characters in `kept` are not escaped.
+std::string escaped_text(std::string_view text, std::size_t max_length, std::string_view kept) {
     std::string out;
-    while (!foreign.empty()) {
-        const CodePoint c = decode_utf8(foreign);
-        const std::string shown = escaped(foreign, c);
+    while (!text.empty()) {
+        const CodePoint c = decode_utf8(text);
+        const bool is_kept = kept.find(text.front()) != std::string_view::npos;
+        const std::string shown = is_kept ? std::string(1, text.front()) : escaped(text, c);
         if (out.size() + shown.size() > max_length) return out + "…";
         out += shown;
-        foreign.remove_prefix(std::max<std::size_t>(c.length, 1));
+        text.remove_prefix(std::max<std::size_t>(c.length, 1));
     }
     return out;
 }
 
+}  // namespace
+
+std::string printable(std::string_view foreign, std::size_t max_length) {
+    return escaped_text(foreign, max_length, {});
+}
+
 std::string printable_advice(std::string_view advice) {
-    std::string out;
-    while (!advice.empty()) {
-        const CodePoint c = decode_utf8(advice);
-        const bool stays = advice.front() == '"' || advice.front() == '\\';
-        out += stays ? std::string(1, advice.front()) : escaped(advice, c);
-        advice.remove_prefix(std::max<std::size_t>(c.length, 1));
-    }
-    return out;
+    return escaped_text(advice, 4'096, R"("\)");
 }
 
 std::string quote_if_needed(std::string_view text) {
