@@ -3,6 +3,7 @@
 #include "config/address_families.hpp"
 #include "config/interpret.hpp"
 #include "config/rule_order.hpp"
+#include "model/member_names.hpp"
 #include "model/ros_names.hpp"
 
 #include <fmt/format.h>
@@ -127,6 +128,24 @@ void check_access(const Loaded& loaded, std::vector<Problem>& problems) {
                     path, name + " is not served", "add it to domains, or remove the rule"));
         }
     }
+}
+
+void check_members(const Loaded& loaded, std::vector<Problem>& problems) {
+    const auto complain = [&](std::string message, std::string hint) {
+        add_problem(problems,
+                    loaded.problem("redundancy.members", std::move(message), std::move(hint)));
+    };
+    std::set<std::string> names;
+    for (const std::string& member : loaded.config.redundancy.members) {
+        if (!names.insert(daemon_name(member)).second) {
+            complain(fmt::format("names '{}' twice", daemon_name(member)),
+                     "a host name counts up to its first dot; redundancy.name gives a daemon "
+                     "another name");
+        }
+    }
+    if (names.size() > most_set_members)
+        complain(fmt::format("has {} names", names.size()),
+                 fmt::format("at most {}", most_set_members));
 }
 
 void check_directories(const Loaded& loaded, std::vector<Problem>& problems) {
@@ -255,6 +274,7 @@ void check_consistency(const Loaded& loaded, std::vector<Problem>& problems) {
     if (!troubled.at("domains") && !troubled.at("access")) check_access(loaded, problems);
     if (!troubled.at("network.ipv6")) check_address_families(loaded, problems);
     if (!troubled.at("security")) check_security(loaded, problems);
+    if (!troubled.at("redundancy")) check_members(loaded, problems);
     if (!troubled.at("store")) check_directories(loaded, problems);
     if (!troubled.at("limits")) check_buffers(loaded, problems);
     if (!troubled.at("threads")) check_threads(loaded, problems);

@@ -205,11 +205,7 @@ class CycloneSettings {
                          "the daemon announces only its own addresses, so it does not work across "
                          "NAT. Connect the hosts by a VPN instead.");
         }
-        if (const ProfileElement* direct = unusual("General/DontRoute", "false")) {
-            reader_.note(*direct,
-                         "does not apply to the daemon. To keep it off other networks, list the "
-                         "nodes' networks in access[].allow.");
-        }
+        if (unusual("General/DontRoute", "false") != nullptr) reader_.limit_reach(Reach::subnet);
         const ProfileElement* const listening =
             unusual("General/MulticastRecvNetworkInterfaceAddresses", "preferred");
         if (listening != nullptr && profile_.settings.multicast) {

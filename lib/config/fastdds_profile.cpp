@@ -217,10 +217,13 @@ class ParticipantSettings {
             reader_.skip(*flags,
                          "the nodes take the daemon for another host, and ignore it. Confine them "
                          "to the loopback interface instead.");
-        } else if (filters.find("FILTER_DIFFERENT_PROCESS") != std::string::npos) {
+            reader_.limit_reach(Reach::host);
+        }
+        if (filters.find("FILTER_DIFFERENT_PROCESS") != std::string::npos) {
             reader_.skip(*flags,
-                         "the daemon would pass samples between processes that ignore each other. "
-                         "Separate them by domain instead.");
+                         "the daemon serves nobody, or it would pass samples between processes "
+                         "that ignore each other. Separate them by domain instead.");
+            reader_.limit_reach(Reach::none);
         }
         const ProfileElement* const endpoints = discovery("EDP");
         if (const std::string kind = reader_.value(endpoints); !kind.empty() && kind != "SIMPLE")
@@ -257,10 +260,7 @@ class ParticipantSettings {
                       [&](const ProfileElement* one) { return reader_.value(one) != "ON"; });
         const ProfileElement* const matching = at("ignore_non_matching_locators");
         if (fastdds_flag(reader_, matching, false)) filters.push_back(matching);
-        if (filters.empty()) return;
-        reader_.note(*filters.front(),
-                     "does not apply to the daemon. To keep it off other networks, list the nodes' "
-                     "networks in access[].allow.");
+        if (!filters.empty()) reader_.limit_reach(Reach::subnet);
     }
 
     const ProfileElement& rtps_;

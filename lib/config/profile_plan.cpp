@@ -2,6 +2,7 @@
 
 #include "base/quoting.hpp"
 #include "base/text.hpp"
+#include "config/schema.hpp"
 
 #include <fmt/format.h>
 
@@ -59,6 +60,25 @@ void plan_port_base(const ProfileSettings& profile, const Config& config, SetupP
     plan.settings.push_back({std::move(wanted), {current}});
 }
 
+// Only the user widens the reach, because other nodes may have another profile.
+void plan_reach(const ProfileSettings& profile, const Config& config, SetupPlan& plan) {
+    const auto name_of = [](Reach reach) {
+        return std::string(find_option("network.reach")->choices[static_cast<std::size_t>(reach)]);
+    };
+    const Reach current = config.network.reach;
+    if (profile.reach < current) {
+        plan.notes.push_back(
+            fmt::format("The profile lets the nodes reach further, but network.reach stays {}.",
+                        name_of(current)));
+        return;
+    }
+    if (profile.reach == Reach::all) return;
+    ListEdit wanted{"network.reach", {name_of(profile.reach)}, true};
+    if (config.domains.size() > 1 && current != profile.reach)
+        return skip_for_several_domains(wanted, plan);
+    plan.settings.push_back({std::move(wanted), {name_of(current)}});
+}
+
 // An entry of `access` also decides which hosts take part, so only the user changes it.
 void check_domain_tag(std::uint32_t domain,
                       const std::string& wanted,
@@ -109,6 +129,7 @@ void plan_profile_settings(const RosDiscovery& nodes, const Config& config, Setu
     const ProfileSettings& profile = *nodes.profile;
     plan_multicast(nodes, profile, config, plan);
     plan_port_base(profile, config, plan);
+    plan_reach(profile, config, plan);
     check_domain_tag(nodes.domain.value_or(0), profile.tag, config, plan);
     if (!profile.security_place.empty() && nodes.keystore.empty() &&
         config.security.keystore.empty()) {

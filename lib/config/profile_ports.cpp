@@ -66,9 +66,7 @@ void check_time_to_live(ProfileReader& reader, const ProfileElement* element) {
     const auto hops = reader.number(element);
     if (element == nullptr || !hops || !reader.profile.settings.multicast) return;
     if (*hops == 0 && reader.profile.settings.interfaces != std::vector<std::string>{"lo"}) {
-        reader.skip(*element,
-                    "the daemon's multicast would leave this host. Confine the nodes to the "
-                    "loopback interface instead.");
+        reader.limit_reach(Reach::host);
     } else if (*hops > 1) {
         reader.note(*element,
                     "does not apply to the daemon, whose multicast passes no router. Add hosts "

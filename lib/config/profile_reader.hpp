@@ -6,6 +6,7 @@
 #include "config/profile_xml.hpp"
 #include "config/ros_discovery.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -80,6 +81,10 @@ class ProfileReader {
     // Remarks on a setting for another domain than that of the ROS 2 environment.
     void report_other_domain(const ProfileElement& element, std::uint32_t domain);
 
+    // The setting keeps the nodes within `reach`. The narrowest one counts.
+    void limit_reach(Reach reach) {
+        profile.settings.reach = std::max(profile.settings.reach, reach);
+    }
     // `host` is HOST[:PORT]. The address family must be known by now.
     void add_peer(const ProfileElement& element, const std::string& host);
 };

@@ -68,8 +68,9 @@ std::vector<Scalar> written(const Option& option, const Slot& slot) {
         for (const std::uint32_t number : **numbers)
             result.push_back({std::to_string(number), false});
     } else if (const auto* const* text = std::get_if<std::string*>(&slot)) {
-        const bool is_given = option.type != config::Type::optional_path || !(*text)->empty();
-        if (is_given) result.push_back({**text, false});
+        const bool may_be_empty =
+            option.type == config::Type::optional_path || option.type == config::Type::member_name;
+        if (!may_be_empty || !(*text)->empty()) result.push_back({**text, false});
     } else {
         std::string value = config::format_value(option, slot);
         if (!value.empty()) result.push_back({std::move(value), false});

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "config/ros_variables.hpp"
+#include "durability/config.hpp"
 #include "durability/error.hpp"
 
 #include <array>
@@ -30,6 +31,7 @@ struct ProfileSettings {
     std::optional<std::uint16_t> port_base;  // empty: no port parameter is set
     std::string tag;                         // the domain tag of Cyclone DDS
     std::string security_place;              // where it enables DDS Security; empty: nowhere
+    Reach reach{Reach::all};
 };
 
 struct RosDiscovery {

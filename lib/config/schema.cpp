@@ -18,6 +18,7 @@ constexpr std::array<string_view, 2> cleanup_names{"ended", "disposed"};
 constexpr std::array<string_view, 3> after_names{"any_end", "crash", "possible_crash"};
 constexpr std::array<string_view, 2> until_names{"auto", "launch_end"};
 constexpr std::array<string_view, 3> readers_names{"all", "local", "none"};
+constexpr std::array<string_view, 4> reach_names{"all", "subnet", "host", "none"};
 constexpr std::array<string_view, 2> kind_names{"any", "command"};
 constexpr std::array<string_view, 2> node_name_styles{"hidden", "plain"};
 constexpr std::array<string_view, 2> shutdown_names{"stay", "goodbye"};
@@ -61,6 +62,9 @@ const std::array rows{
     Option{"network.port_base", Type::port_or_auto, {1, 65'535}, {},
            "Port base of the RTPS port mapping. All participants must use the same one.",
            [](Target t) -> Slot { return &t.config->network.port_base; }},
+    Option{"network.reach", Type::choice, {}, reach_names,
+           "How far the settings of the nodes let them communicate. The daemon goes no further.",
+           [](Target t) -> Slot { return &t.config->network.reach; }},
 
     Option{"access[].domain", Type::domain_or_all, {0, 232}, {},
            "Domain that the entry is for. With all the entry is for every domain that has no entry "
@@ -75,6 +79,16 @@ const std::array rows{
     Option{"access[].tag", Type::domain_tag, {}, {},
            "Domain tag. Only participants with the same tag take part.",
            [](Target t) -> Slot { return &t.access->tag; }},
+    Option{"trusted_hosts", Type::network_list, {}, {},
+           "Addresses and networks of the other hosts whose nodes may replace a kept map.",
+           [](Target t) -> Slot { return &t.config->trusted_hosts; }, Reload::live},
+
+    Option{"redundancy.members", Type::member_list, {}, {},
+           "Names of the daemons that copy from each other. Each must name the others.",
+           [](Target t) -> Slot { return &t.config->redundancy.members; }, Reload::live},
+    Option{"redundancy.name", Type::member_name, {}, {},
+           "Name of this daemon among the members. With auto it is the host name.",
+           [](Target t) -> Slot { return &t.config->redundancy.name; }, Reload::live},
 
     Option{"security.keystore", Type::optional_path, {}, {},
            "SROS 2 keystore. With none, DDS Security is off.",

@@ -43,6 +43,8 @@ enum class Type : std::uint8_t {
     network_list,    // [10.0.0.0/24, 10.0.1.7]
     domain_or_all,   // 0..232 or all
     domain_tag,      // any text of DDS: at most 255 octets
+    member_name,     // of a daemon: alpha, or auto
+    member_list,     // [alpha, beta]
     key_layout,      // auto, or a list: [int32, "skip int64", string]
 };
 
@@ -77,6 +79,7 @@ using Slot = std::variant<std::monostate,
                           ServeAfter*,
                           ServeUntil*,
                           ReaderHosts*,
+                          Reach*,
                           TopicKind*,
                           RosNodeNames*,
                           ContractHistory*,

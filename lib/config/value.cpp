@@ -6,6 +6,7 @@
 #include "config/schema.hpp"
 #include "model/host_port.hpp"
 #include "model/ip_address.hpp"
+#include "model/member_names.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -141,6 +142,16 @@ bool is_enclave_name(std::string_view text) {
            text.find("/../") == std::string_view::npos;
 }
 
+std::optional<Complaint> check_member(std::string_view text) {
+    if (parse_ip(text)) {
+        return Complaint{shown(text) + " is an address, not the name of a daemon",
+                         "write that host's name, as 'hostname' prints it there"};
+    }
+    if (is_daemon_name(text)) return std::nullopt;
+    return Complaint{shown(text) + " is not the name of a daemon",
+                     "a name has letters, digits, '-' and '_'; write a list as [alpha, beta]"};
+}
+
 std::optional<Complaint> check_text(Type type, std::string_view text) {
     // In a set of one, as `durabilityctl keep` writes them, blanks and control characters are
     // meant.
@@ -221,6 +232,12 @@ Parsed parse(const Option& option, const Scalar& scalar) {
         case Type::domain_or_all:
             return lower_case(scalar.text) == "all" ? Value{scalar.text}
                                                     : parse_number(option, scalar);
+        case Type::member_name:
+            if (lower_case(scalar.text) == "auto") return Value{std::string()};
+            [[fallthrough]];
+        case Type::member_list:
+            if (auto complaint = check_member(scalar.text)) return *complaint;
+            return Value{scalar.text};
         case Type::topic_pattern:
         case Type::type_pattern:
         case Type::name_pattern:
@@ -334,6 +351,7 @@ struct Format {
         constexpr std::string_view plain =
             "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+@";
         if (option.type == Type::optional_path && slot->empty()) return "none";
+        if (option.type == Type::member_name && slot->empty()) return "auto";
         const bool is_path = option.type == Type::absolute_path ||
                              option.type == Type::optional_path ||
                              option.type == Type::enclave_name;
@@ -371,7 +389,8 @@ struct Format {
 
 bool is_list(Type type) {
     return type == Type::domain_list || type == Type::cpu_list || type == Type::interface_list ||
-           type == Type::peer_list || type == Type::network_list || type == Type::key_layout;
+           type == Type::peer_list || type == Type::network_list || type == Type::member_list ||
+           type == Type::key_layout;
 }
 
 std::string describe_expected(const Option& option) {
@@ -418,6 +437,10 @@ std::string describe_expected(const Option& option) {
             return "a domain number or all";
         case Type::domain_tag:
             return "a text";
+        case Type::member_name:
+            return "the name of a daemon or auto";
+        case Type::member_list:
+            return "the name of a daemon";
         case Type::key_layout:
             return "auto or a list of members";
     }

@@ -232,6 +232,7 @@ void add_vendor_profiles(const RosEnvironment& environment,
     ProfileSettings settings;
     for (const VendorProfile& profile : profiles) {
         if (profile.uses_ipv6) nodes.ipv6 = true;
+        settings.reach = std::max(settings.reach, profile.settings.reach);
         if (!profile.settings.security_place.empty())
             settings.security_place = profile.settings.security_place;
         add_all(nodes.peers, profile.peers);

@@ -67,6 +67,7 @@ struct Request {
     std::uint64_t number{0};  // of a version
     bool pinned{false};       // purge deletes pinned versions too
     bool old_types{false};    // purge deletes only the samples of types that a later one follows
+    bool confined{false};     // see PutOptions::is_confined
     std::optional<FleetTopics> fleet{};
     Authors authors{Authors::all};
     std::optional<BackupReport> backup{};
@@ -96,6 +97,7 @@ enum : std::uint32_t {
     pinned = 1U << 16U,
     report = 1U << 17U,
     old_types = 1U << 18U,
+    confined = 1U << 19U,
 };
 }  // namespace member
 

@@ -44,6 +44,7 @@ constexpr auto member_table = std::to_array<MemberRow>({
     {member::pinned, "pinned", not_boolean},
     {member::report, "report", "is not that of a fleet link"},
     {member::old_types, "old_types", not_boolean},
+    {member::confined, "confined", not_boolean},
 });
 
 // In the order of the values.
@@ -105,6 +106,7 @@ static void fields(const Visitor& v, Request& request) {
     v.optional("dry_run", request.dry_run);
     v.optional("pinned", request.pinned);
     v.optional("old_types", request.old_types);
+    v.optional("confined", request.confined);
     v.optional("domain", request.domain, number_up_to(UINT32_MAX));
     v.optional("after", request.after, number_up_to(UINT64_MAX));
     v.optional("run", request.run, text_up_to(longest_token));

@@ -259,6 +259,7 @@ static void fields(const Visitor& v, OtherDaemonStatus& other) {
     v.field("priority", other.priority);
     v.field("state", other.state);
     v.field("silence_ns", other.silence);
+    v.optional("name", other.name, or_default);
     v.optional("declined_topics", other.declined_topics, or_default);
 }
 

@@ -47,6 +47,8 @@ bool could_discover(const Location& writer, const Location& reader) {
     // Also within another host: the data would leave that host on its way through the daemon.
     if (writer.is_confined || reader.is_confined) return false;
     if (share_host(writer, reader)) return true;
+    // A writer that starts before the host has a network does not show whether it is confined.
+    if (writer.has_only_loopback) return false;
     // The host has a network by now, and the reader does not use it.
     if (reader.has_only_loopback && !reader.other_networks.empty()) return false;
     if (is_unlisted_for(writer, reader) || is_unlisted_for(reader, writer)) return false;
@@ -59,7 +61,7 @@ bool could_reach(const Location& writer, const Location& reader) {
     if (!(writer.has_ipv4 && reader.has_ipv4) && !(writer.has_ipv6 && reader.has_ipv6))
         return false;
     if (share_host(writer, reader)) return true;
-    if (writer.has_only_loopback || reader.has_only_loopback) return false;
+    if (reader.has_only_loopback) return false;
     return has_unknown_networks(writer) || share_network(writer.networks, reader.networks);
 }
 

@@ -32,8 +32,32 @@ AccessRule access_of(const Config& config, std::uint32_t domain) {
     return rule;
 }
 
-AccessList::AccessList(const AccessRule& rule, std::vector<IpAddress> own)
-    : allow_(networks(rule.allow)), deny_(networks(rule.deny)), own_(std::move(own)) {}
+bool has_address(const std::vector<std::string>& texts, IpAddress address) {
+    return std::ranges::any_of(networks(texts),
+                               [&](const IpNetwork& network) { return network.has(address); });
+}
+
+AccessList::AccessList(const AccessRule& rule, std::vector<IpAddress> own, ReachLimit limit)
+    : allow_(networks(rule.allow)),
+      deny_(networks(rule.deny)),
+      own_(std::move(own)),
+      limit_(std::move(limit)) {}
+
+bool AccessList::is_out_of_reach(IpAddress address) const {
+    switch (limit_.reach) {
+        case Reach::all:
+            return false;
+        case Reach::subnet:
+            return !is_own(address) &&
+                   std::ranges::none_of(limit_.subnets,
+                                        [&](const Network& one) { return one.contains(address); });
+        case Reach::host:
+            return !is_own(address) && !address.matches_any(limit_.named);
+        case Reach::none:
+            break;
+    }
+    return true;
+}
 
 bool AccessList::is_own(IpAddress address) const {
     return address.is_loopback() || address.matches_any(own_);
@@ -49,9 +73,10 @@ const IpNetwork* AccessList::denied_by(IpAddress address) const {
 }
 
 bool AccessList::refuses(const Locator& locator) const {
-    if ((allow_.empty() && deny_.empty()) || locator.is_multicast()) return false;
+    const bool is_open = allow_.empty() && deny_.empty() && limit_.reach == Reach::all;
+    if (is_open || locator.is_multicast()) return false;
     const IpAddress address = locator.ip();
-    if (denied_by(address) != nullptr) return true;
+    if (denied_by(address) != nullptr || is_out_of_reach(address)) return true;
     return !allow_.empty() && !is_own(address) &&
            std::ranges::none_of(allow_,
                                 [&](const IpNetwork& network) { return network.has(address); });

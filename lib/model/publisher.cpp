@@ -53,11 +53,13 @@ bool is_daemon_copy(const Guid& source, const Publisher& publisher) {
 }
 
 bool put_reaches(const Publisher& publisher, const Location& reader) {
+    if (publisher.location.has_only_loopback && !reader.is_local) return false;
     if (!reader.is_confined) return !publisher.is_displaced;
     return reader.is_local && (publisher.location.is_local || publisher.is_imported);
 }
 
 bool is_passed_to_daemons(const Guid& source, const Publisher& publisher) {
+    if (publisher.is_stranger) return false;
     return !is_put_writer(source) ||
            (publisher.origin == Publisher::Origin::put && !is_fleet_origin(publisher.program));
 }

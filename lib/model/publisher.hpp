@@ -116,6 +116,8 @@ struct Publisher {
     // A publisher on another host has replaced these samples, which the fleet had delivered. They
     // stay for confined readers until its next delivery.
     bool is_displaced{false};
+    // Its host may not replace the kept map, so its own map is not served, and becomes a version.
+    bool is_stranger{false};
     // Another daemon has sent samples up to this number, so their arrival does not order them.
     SequenceNumber copied_through{0};
     Overtaken overtaken{};  // the last late backlog, or the samples that have changed groups
@@ -150,7 +152,8 @@ inline constexpr std::string_view another_daemon = "another daemon";
 inline constexpr std::string_view a_router = "a router";
 // Whether this host has the source's samples only from another daemon.
 [[nodiscard]] bool is_daemon_copy(const Guid& source, const Publisher& publisher);
-// For the publisher of a put, or an imported one: whether a reader there gets its samples.
+// For the publisher of a put, or an imported one: whether a reader there gets its samples. A put
+// that is confined to this host has Location::has_only_loopback.
 [[nodiscard]] bool put_reaches(const Publisher& publisher, const Location& reader);
 // Whether other daemons may get the source's samples. Of puts they get only an operator's on this
 // host, because each further way would bring the same state under another GUID.

@@ -82,7 +82,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 6> sync_stat
     {"behind", "has not caught up yet"},
     {"ahead", "may have samples that this one has not fetched yet"},
     {"unreachable", "does not answer"},
-    {"too_old", "is too old to say whether it has caught up"},
+    {"unrelated", "is no member, so nothing is copied"},
 }};
 
 }  // namespace

@@ -245,7 +245,7 @@ enum class SyncState : std::uint8_t {
     behind,     // the other daemon is still fetching
     ahead,      // only this one is
     unreachable,
-    too_old  // its release cannot tell
+    unrelated  // it is no member, so nothing is copied
 };
 [[nodiscard]] std::string_view name(SyncState state);
 [[nodiscard]] SyncState sync_state_named(std::string_view text);
@@ -254,11 +254,12 @@ enum class SyncState : std::uint8_t {
 
 struct OtherDaemonStatus {
     std::string host;
-    std::string participant;  // the prefix of its replay participant
+    std::string participant;  // the prefix of its replay participant; empty: a member that is away
     std::uint64_t priority{0};
     SyncState state{SyncState::unknown};
     Duration silence{};                          // since its last announcement
     std::vector<std::string> declined_topics{};  // stored here, and not kept by its rules
+    std::string name{};                          // among the members
     friend bool operator==(const OtherDaemonStatus&, const OtherDaemonStatus&) = default;
 };
 

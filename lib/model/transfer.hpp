@@ -59,8 +59,9 @@ enum class PutMode : std::uint8_t {
 
 struct PutOptions {
     PutMode mode{PutMode::replace};
-    std::string origin{};  // for the event and `explain`: "import factory.mcap"
-    bool dry_run{false};   // checks everything and changes nothing
+    std::string origin{};     // for the event and `explain`: "import factory.mcap"
+    bool dry_run{false};      // checks everything and changes nothing
+    bool is_confined{false};  // the caller's nodes are confined to localhost
     friend bool operator==(const PutOptions&, const PutOptions&) = default;
 };
 

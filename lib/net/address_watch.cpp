@@ -19,6 +19,7 @@ constexpr auto quiet_time = std::chrono::milliseconds{200};
 }  // namespace
 
 Result<std::unique_ptr<AddressWatch>> AddressWatch::open(boost::asio::io_context& context,
+                                                         std::function<void()> changing,
                                                          std::function<void()> changed,
                                                          bool with_ipv6) {
     UniqueFd fd(::socket(AF_NETLINK, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, NETLINK_ROUTE));
@@ -31,11 +32,17 @@ Result<std::unique_ptr<AddressWatch>> AddressWatch::open(boost::asio::io_context
     if (::bind(fd.get(), reinterpret_cast<const ::sockaddr*>(&address), sizeof address) != 0)
         return fail(Errc::io, "subscribe to changes of network addresses", errno);
     return std::unique_ptr<AddressWatch>(
-        new AddressWatch(context, fd.release(), std::move(changed)));
+        new AddressWatch(context, fd.release(), std::move(changing), std::move(changed)));
 }
 
-AddressWatch::AddressWatch(boost::asio::io_context& context, int fd, std::function<void()> changed)
-    : descriptor_(context, fd), timer_(context), changed_(std::move(changed)) {
+AddressWatch::AddressWatch(boost::asio::io_context& context,
+                           int fd,
+                           std::function<void()> changing,
+                           std::function<void()> changed)
+    : descriptor_(context, fd),
+      timer_(context),
+      changing_(std::move(changing)),
+      changed_(std::move(changed)) {
     arm();
 }
 
@@ -55,6 +62,7 @@ void AddressWatch::arm() {
                            [this, alive = alive_](const boost::system::error_code& error) {
                                if (error || !*alive) return;
                                drain();
+                               changing_();
                                look_again();
                                arm();
                            });

@@ -11,10 +11,12 @@ namespace durability::net {
 
 class AddressWatch {
   public:
-    // `changed` is called on the loop some time after something changed, once for what comes in
-    // quick succession; what is there now is read with system_interfaces(). Also called now and
-    // then without a change that matters. Errors: io.
+    // `changing` is called on the loop as soon as something has changed. `changed` follows some
+    // time later, once for what comes in quick succession; what is there now is read with
+    // system_interfaces(). Both are also called now and then without a change that matters.
+    // Errors: io.
     static Result<std::unique_ptr<AddressWatch>> open(boost::asio::io_context& context,
+                                                      std::function<void()> changing,
                                                       std::function<void()> changed,
                                                       bool with_ipv6 = false);
     AddressWatch(const AddressWatch&) = delete;
@@ -27,12 +29,16 @@ class AddressWatch {
     void close();
 
   private:
-    AddressWatch(boost::asio::io_context& context, int fd, std::function<void()> changed);
+    AddressWatch(boost::asio::io_context& context,
+                 int fd,
+                 std::function<void()> changing,
+                 std::function<void()> changed);
     void arm();
     void drain();
 
     boost::asio::posix::stream_descriptor descriptor_;
     boost::asio::steady_timer timer_;
+    std::function<void()> changing_;
     std::function<void()> changed_;
     // Handlers outlive this object by one turn; they look here first.
     std::shared_ptr<bool> alive_{std::make_shared<bool>(true)};

@@ -250,8 +250,7 @@ void DomainRuntime::set_networks() {
         networks.push_back({interface.address, interface.netmask, interface.index});
         if (bridges.contains(interface.index)) of_containers.push_back(networks.back());
     }
-    for (const service::Side side : {service::Side::ingest, service::Side::replay})
-        service_->participant_of(side).set_networks(networks, of_containers);
+    service_->set_networks(networks, of_containers);
 }
 
 void DomainRuntime::watch_local_sockets() {
@@ -290,6 +289,20 @@ void DomainRuntime::on_resolved(bool has_changed) {
         service_->set_addresses(
             *std::move(peers), server_locators(network, hosts), system_now().mono);
     turn();
+}
+
+void DomainRuntime::add_new_addresses() {
+    if (stopped_) return;
+    const auto available = net::system_interfaces(sockets_.has_ipv6);
+    if (!available) return;
+    const std::size_t known = host_interfaces_.size();
+    for (const net::Interface& interface : *available) {
+        if (std::ranges::count(host_interfaces_, interface.address, &net::Interface::address) == 0)
+            host_interfaces_.push_back(interface);
+    }
+    if (host_interfaces_.size() == known) return;
+    service_->set_own_addresses(net::addresses_of(host_interfaces_), system_now());
+    set_networks();
 }
 
 void DomainRuntime::look_at_network() {

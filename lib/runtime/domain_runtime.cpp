@@ -3,6 +3,7 @@
 #include "types/value_digest.hpp"
 
 #include "base/clock.hpp"
+#include "model/member_names.hpp"
 #include "runtime/boot_marker.hpp"
 #include "runtime/host_facts.hpp"
 #include "runtime/keystore.hpp"
@@ -78,6 +79,7 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
     store_options.limits = config.limits;
     store_options.load_later = true;
     store_options.key_finders = service::key_finders(config);
+    store_options.has_members = !membership_of(config, host_name()).others.empty();
     store_options.versions = default_versions;
     store_options.value_digest = types::value_digest;
     if (auto retired = retire_if_of_earlier_boot(store_options.memory_directory); !retired)

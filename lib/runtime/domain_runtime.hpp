@@ -65,6 +65,9 @@ class DomainRuntime {
     // Reads which interfaces there are, and goes on with these: under the same identity, or as
     // other participants.
     void look_at_network();
+    // Before the network has settled: a node that uses a new address of this host at once must not
+    // count as remote.
+    void add_new_addresses();
     // Announces the participants as soon as the stored groups are open.
     void start();
     // True once the served groups are open and all stored groups are loaded, served or not.

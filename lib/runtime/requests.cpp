@@ -47,12 +47,39 @@ void answer_when_durable(DomainRuntime& domain,
     });
 }
 
+service::Order order_of(const PurgeRequest& purge) {
+    return {.topic = purge.topic,
+            .writer = purge.writer,
+            .instance = purge.instance,
+            .purges_pins = purge.purges_pins,
+            .only_old_types = purge.only_old_types,
+            .latched = purge.latched,
+            .sources = *purge.removed};
+}
+
 }  // namespace
 
 void Purge::run(DomainRuntime& domain, const Done<Outcome>& done) const {
     PurgeRequest request = what;
     request.latched = service::latched(domain.service().view(), what.topic);
-    domain.store_requests().purge(std::move(request), done);
+    if (request.dry_run || domain.service().config().redundancy.members.empty())
+        return domain.store_requests().purge(std::move(request), done);
+    if (const Status possible = domain.service().check_order(); !possible)
+        return done(tl::unexpected(possible.error()));
+    request.removed = std::make_shared<store::LastSamples>();
+    domain.store_requests().purge(
+        request,
+        [&domain, request, given = system_now().mono, done](const Result<PurgeOutcome>& outcome) {
+            if (!outcome || outcome->groups + outcome->versions == 0) return done(outcome);
+            Status passed;
+            domain.change_service([&](auto& service) {
+                passed = service.pass_on_purge(order_of(request), given, system_now());
+            });
+            if (!passed) return done(tl::unexpected(passed.error()));
+            domain.store_requests().sync_records([sum = *outcome, done](const Status& synced) {
+                done(synced.map([&sum] { return sum; }));
+            });
+        });
 }
 
 Result<PurgeOutcome> Purge::conclude(Outcome sum) const {
@@ -143,14 +170,13 @@ Result<std::uint64_t> Adopt::conclude(Outcome sum) const {
 
 void Dismiss::run(DomainRuntime& domain, const Done<Outcome>& done) const {
     Result<Outcome> groups;
-    domain.change_service(
-        [&](auto& service) { groups = service.dismiss(topic, system_now().mono); });
+    domain.change_service([&](auto& service) { groups = service.dismiss(topic, system_now()); });
     answer_when_durable(domain, groups, done);
 }
 
 Result<std::uint64_t> Dismiss::conclude(Outcome sum) const {
     if (sum > 0) return sum;
-    return topic_not_found("dismiss", topic, "no such topic is incomplete");
+    return topic_not_found("dismiss", topic, "no such topic has anything to dismiss");
 }
 
 void StartSync::run(DomainRuntime& domain, const Done<Outcome>& done) {

@@ -43,6 +43,7 @@ struct Runtime::Impl {
         }
     }
     Result<std::unique_ptr<DomainRuntime>> open(std::uint32_t domain);
+    void add_new_addresses();
     void look_at_network();
     void check_receive_buffer();
     void start_cleanup();
@@ -101,7 +102,10 @@ Result<std::unique_ptr<Runtime>> Runtime::start(Config config,
     if (!is_offline) {
         // From before the addresses are read, so that no change is missed.
         auto watch = net::AddressWatch::open(
-            self.context, [&self] { self.look_at_network(); }, self.config.network.ipv6);
+            self.context,
+            [&self] { self.add_new_addresses(); },
+            [&self] { self.look_at_network(); },
+            self.config.network.ipv6);
         if (!watch) return tl::unexpected(watch.error());
         self.watch = std::move(*watch);
     }
@@ -181,6 +185,12 @@ void Runtime::Impl::report_refusal(const ThreadScheduler::Refusal& refusal) {
          {"reason", std::system_category().message(refusal.reason)},
          {"cure", "LimitRTPRIO and the sandbox in the unit: see the example realtime.conf"}}));
     print_events();
+}
+
+void Runtime::Impl::add_new_addresses() {
+    if (stopped || !ready) return;
+    for (const auto& domain : domains)
+        domain->add_new_addresses();
 }
 
 void Runtime::Impl::look_at_network() {

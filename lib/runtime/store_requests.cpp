@@ -80,11 +80,11 @@ bool StoreRequests::complete(store::Completion& completion) {
     } else if (const auto* versions = std::get_if<store::VersionsAnswered>(&completion)) {
         ticket = versions->ticket;
     } else if (const auto* saved = std::get_if<store::RecordSaved>(&completion)) {
-        ticket = saved->ticket > first_ticket ? saved->ticket : 0;
+        ticket = saved->ticket;
     } else {
         return false;
     }
-    if (ticket == 0) return false;  // the service has asked
+    if (ticket <= first_ticket) return false;  // the service has asked
     auto found = waiting_.extract(ticket);
     if (found) found.mapped()(completion);
     return true;
@@ -140,11 +140,14 @@ void StoreRequests::purge(PurgeRequest request, PurgeDone done) {
             return store::PurgeSamples{
                 ticket, group, request.writer, request.instance, request.latched, request.dry_run};
         };
-        round->take = [sum](store::Completion& completion) -> Status {
+        round->take = [sum, removed = request.removed](store::Completion& completion) -> Status {
             const auto& purged = std::get<store::SamplesPurged>(completion);
             if (!purged.samples) return take_refusal(purged.samples.error(), *sum);
             sum->samples += *purged.samples;
             sum->latched += purged.latched;
+            for (const auto& [source, last] : purged.removed) {
+                if (removed) store::raise_to((*removed)[source], last);
+            }
             return {};
         };
         round->done = [this, request, sum, done](const Status& purged) {

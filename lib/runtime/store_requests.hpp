@@ -29,6 +29,8 @@ struct PurgeRequest {
     bool only_old_types{false};  // and no versions
     // By source: what living publishers hold themselves, from that number on.
     std::map<Guid, SequenceNumber> latched{};
+    // If set, it gets the last samples that the purge has removed.
+    std::shared_ptr<store::LastSamples> removed{};
 };
 
 class StoreRequests {
@@ -105,7 +107,7 @@ class StoreRequests {
 
     Submit submit_;
     std::map<std::uint64_t, Answered> waiting_;  // by ticket
-    // The service, whose tickets are lower, gets RecordSaved too.
+    // The service, whose tickets are lower, gets some of these answers too.
     static constexpr std::uint64_t first_ticket = std::uint64_t{1} << 63U;
     std::uint64_t last_ticket_{first_ticket};
 };

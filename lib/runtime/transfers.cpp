@@ -6,6 +6,7 @@
 #include "service/domain_service.hpp"
 #include "service/report/backup_watch.hpp"
 #include "service/report/naming.hpp"
+#include "service/topics/put_confinement.hpp"
 #include "service/topics/put_handler.hpp"
 
 #include <fmt/format.h>
@@ -132,7 +133,10 @@ Result<std::uint64_t> Transfers::begin_put(const TopicDescription& content,
     if (!plan) return tl::unexpected(plan.error());
     plan->now = system_now().wall;
     auto put = std::make_shared<service::PendingPut>(
-        *plan, options.origin, service_->config().limits.sample_size);
+        *plan,
+        options.origin,
+        service_->config().limits.sample_size,
+        options.is_confined || service::is_put_confined(service_->view(), content.topic));
     if (!requests_.tell(*std::move(plan))) return put_has_ended();
     puts_.emplace(id, std::move(put));
     return id;

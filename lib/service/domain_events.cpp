@@ -63,6 +63,8 @@ void DomainService::settle_publishers(Now now) {
     const SourceTable::Changes changes = publishers_->settle();
     for (const Guid& writer : changes.probes)
         probe_writer(writer, now.mono);
+    for (const auto& [topic, publisher] : publishers_->strangers().take_found())
+        ingest_->concerns().on_refused_map(topic, publisher);
     for (const std::string& topic : changes.topics) {
         launches_->on_publishers_changed(topic, now.mono);
         replay_->on_publishers_changed(topic, now);
@@ -87,6 +89,7 @@ void DomainService::probe_writer(const Guid& writer, MonoTime now) {
 void DomainService::complete(store::Completion completion, Now now) {
     // Of what the store still has to say only events concern more than these participants.
     if (phase_ == Phase::ended && !std::holds_alternative<store::StoreEvent>(completion)) return;
+    complete_for_others(completion);
     if (auto* committed = std::get_if<store::Committed>(&completion)) {
         replay_->on_committed(*committed, now);
         ingest_->on_committed(*committed, now);
@@ -100,7 +103,6 @@ void DomainService::complete(store::Completion completion, Now now) {
         }
     } else if (auto* listed = std::get_if<store::SamplesListed>(&completion)) {
         replay_->on_listed(*listed, now);
-        replication_->on_listed(*listed);
     } else if (auto* read = std::get_if<store::SamplesRead>(&completion)) {
         replay_->on_read(*read, now);
     } else if (auto* saved = std::get_if<store::RecordSaved>(&completion)) {
@@ -124,9 +126,7 @@ void DomainService::complete(store::Completion completion, Now now) {
         ingest_->on_room(*room, now);
         reclaimer_->on_room(*room);
     } else if (const auto* answer = std::get_if<store::SamplesPurged>(&completion)) {
-        publishers_->sources().on_purged(*answer);
-        reclaimer_->on_purged();
-        topics_->on_purged(answer->group, now);
+        on_own_purge(*answer, now);
     } else if (const auto* report = std::get_if<store::StatusReport>(&completion)) {
         diagnostics_->publish(
             diagnose(domain_status({view(), report->status, now}), options_.host_name), now);
@@ -147,11 +147,35 @@ void DomainService::complete(store::Completion completion, Now now) {
     }
 }
 
+void DomainService::complete_for_others(const store::Completion& completion) {
+    if (const auto* listed = std::get_if<store::SamplesListed>(&completion)) {
+        replication_->on_listed(*listed);
+    } else if (const auto* saved = std::get_if<store::RecordSaved>(&completion)) {
+        replication_->on_answer(saved->ticket, saved->status.has_value());
+    } else if (const auto* purged = std::get_if<store::SamplesPurged>(&completion)) {
+        replication_->on_answer(purged->ticket, purged->samples.has_value());
+    } else if (const auto* versions = std::get_if<store::VersionsAnswered>(&completion)) {
+        replication_->on_answer(versions->ticket, versions->result.has_value());
+    } else if (const auto* held = std::get_if<store::DisposesHeld>(&completion)) {
+        replication_->on_disposes_held(*held);
+    } else if (const auto* emptied = std::get_if<store::WritersEmptied>(&completion)) {
+        for (const Guid& source : emptied->sources)
+            publishers_->sources().on_emptied(source);
+    }
+}
+
 void DomainService::on_won(const store::SamplesWon& won, Now now) {
     for (const auto& [handle, id, instance, written, arrival] : won.samples) {
         if (const ServedGroup* const group = groups_.find(handle))
             replay_->on_live({group, id, instance, written, arrival}, now);
     }
+}
+
+void DomainService::on_own_purge(const store::SamplesPurged& answer, Now now) {
+    if (answer.ticket != 0) return;  // another member has ordered it
+    publishers_->sources().on_purged(answer);
+    reclaimer_->on_purged();
+    topics_->on_purged(answer.group, now);
 }
 
 void DomainService::on_purged(const store::GroupPurged& purged) {

@@ -28,6 +28,7 @@ ServiceAnnouncement announcement(const DomainOptions& domain, Side side, const R
     said.priority = domain.config.replay.priority;
     said.protocol = 1;
     said.host = domain.host_name;
+    if (side == Side::replay) said.membership = membership_of(domain.config, domain.host_name);
     // Written ahead with each start.
     said.run = static_cast<std::uint64_t>(reserved.spdp_number.value);
     return said;
@@ -54,6 +55,7 @@ DomainService::DomainService(DomainOptions options, EventLog& events, RateLimit&
       gate_(context_, std::move(options_.own_addresses)),
       numbers_(context_, options_.records),
       peers_(context_, participants_) {
+    gate_.set_named(options_.announce_to, options_.server_addresses);
     context_.has_new_identity = options_.sides[Side::replay].is_new;
     for (const Side side : {Side::ingest, Side::replay}) {
         const Reserved& reserved = numbers_.of(side);
@@ -81,7 +83,7 @@ DomainService::DomainService(DomainOptions options, EventLog& events, RateLimit&
     cover_ = std::make_unique<CoverJudge>(groups_, sources, *launches_);
     ingest_ = std::make_unique<Ingest>(context_, ingest, *graph_, *publishers_);
     services_ = std::make_unique<PeerServices>(
-        context_, replay, announcement(options_, Side::replay, numbers_.of(Side::replay)));
+        context_, replay, sources, announcement(options_, Side::replay, numbers_.of(Side::replay)));
     replay_ = std::make_unique<Replay>(context_,
                                        replay,
                                        ingest,
@@ -96,9 +98,9 @@ DomainService::DomainService(DomainOptions options, EventLog& events, RateLimit&
         context_, options_, phase_, replay, *ingest_, *replay_, *types_);
     const DomainParts parts{context_, ingest, replay, *ingest_, *replay_, *topics_, sources};
     replication_ = std::make_unique<Replication>(
-        parts, announcement(options_, Side::replay, numbers_.of(Side::replay)).run);
+        parts, announcement(options_, Side::replay, numbers_.of(Side::replay)));
     context_.peer_sync = replication_.get();
-    questions_ = std::make_unique<ClientQuestions>(parts, *replication_);
+    questions_ = std::make_unique<ClientQuestions>(parts, *replication_, *services_);
     stalls_ = std::make_unique<StallMonitor>(
         context_,
         StallMonitor::Observed{ingest, replay, ingest_->gate(), replay_->deliveries(), sources});
@@ -122,9 +124,11 @@ void DomainService::start(Now now) {
         ingest_->restore(record);
         publishers_->sources().restore(record);
         launches_->restore(record);
-        services_->restore(record.kind, record.key);
+        services_->restore(record);
+        replication_->restore(record, now);
         peers_.restore(record, options_.sides[Side::ingest].is_new);
     }
+    replication_->follow_config(now.mono);
     backup_->start(records, now.mono);
     retractions_.start(now.mono);
     healer_->start(now.mono);
@@ -153,6 +157,13 @@ void DomainService::set_own_addresses(std::vector<IpAddress> addresses, Now now)
     gate_.set_own_addresses(std::move(addresses));
 }
 
+void DomainService::set_networks(const std::vector<Network>& networks,
+                                 const std::vector<Network>& of_containers) {
+    gate_.set_subnets(networks);
+    for (const auto& participant : participants_)
+        participant->set_networks(networks, of_containers);
+}
+
 // What returns has been announced to the machines; now the network hears of it.
 void DomainService::announce(Now now) {
     phase_ = Phase::announced;
@@ -178,6 +189,7 @@ void DomainService::set_addresses(std::vector<Locator> announce_to,
     options_.announce_to = std::move(announce_to);
     options_.server_addresses = std::move(server_addresses);
     if (phase_ == Phase::ended) return;
+    gate_.set_named(options_.announce_to, options_.server_addresses);
     for (const auto& participant : participants_)
         participant->set_announce_to(options_.announce_to, now);
     servers_->set_addresses(options_.server_addresses);
@@ -187,7 +199,9 @@ std::vector<TopicEffect> DomainService::reload(Config next, Now now) {
     take_samples(now);
     ingest_->flush(now);
     const Config before = std::exchange(options_.config, std::move(next));
-    services_->set_priority(config().replay.priority);
+    services_->follow_config();
+    replication_->follow_config(now.mono);
+    publishers_->strangers().review_all();
     std::vector<TopicEffect> effects = topics_->reload(before, now);
     start_sync(now);
     if (announced()) launches_->start(now.mono);
@@ -216,11 +230,34 @@ Result<std::uint64_t> DomainService::adopt(const std::string& topic, Now now) {
     return topics_->adopt(topic, now);
 }
 
-Result<std::uint64_t> DomainService::dismiss(const std::string& topic, MonoTime now) {
+Result<std::uint64_t> DomainService::dismiss(const std::string& topic, Now now) {
+    if (const Status possible = check_order(); !possible) return tl::unexpected(possible.error());
+    Order order{.is_purge = false, .topic = topic};
+    for (const Loss* const loss : ingest_->losses().of_topic(topic)) {
+        if (loss->is_gap()) store::raise_to(order.sources[loss->writer], {loss->last});
+    }
+    backup_->dismiss(topic, now.mono);
+    const std::uint64_t count = ingest_->losses().dismiss(topic) +
+                                ingest_->concerns().dismiss(topic) +
+                                (services_->deferrals().dismiss(topic) ? 1U : 0U);
+    if (count > 0) replication_->add_order(std::move(order), now.mono, now);
+    return count;
+}
+
+Status DomainService::check_order() const {
     if (phase_ == Phase::ended)
         return fail(Errc::unavailable, "the domain is restarting; try again");
-    backup_->dismiss(topic, now);
-    return ingest_->losses().dismiss(topic) + ingest_->concerns().dismiss(topic);
+    return replication_->check_order();
+}
+
+Status DomainService::pass_on_purge(Order order, MonoTime given, Now now) {
+    if (phase_ == Phase::ended) return check_order();
+    const auto& groups = groups_.of_topic(order.topic);
+    const bool is_shared =
+        groups.empty() || std::ranges::any_of(groups, &ServedGroup::is_replicated);
+    if (is_shared && !ingest_->recorder().copies().is_fleet_topic(order.topic))
+        replication_->add_order(std::move(order), given, now);
+    return {};
 }
 
 void DomainService::start_sync(Now now) {

@@ -19,6 +19,7 @@
 #include "service/peers/peer_services.hpp"
 #include "service/peers/secured_peers.hpp"
 #include "service/replay/rate_limit.hpp"
+#include "service/replication/order.hpp"
 #include "service/report/report.hpp"
 #include "service/ros/ros_graph.hpp"
 #include "service/rules/contract_resolver.hpp"
@@ -70,6 +71,9 @@ class DomainService {
     // its way.
     [[nodiscard]] std::vector<TopicEffect> reload(Config next, Now now);
     void set_own_addresses(std::vector<IpAddress> addresses, Now now);
+    // See discovery::Spdp::set_networks().
+    void set_networks(const std::vector<Network>& networks,
+                      const std::vector<Network>& of_containers);
     [[nodiscard]] const std::vector<IpAddress>& own_addresses() const {
         return gate_.own_addresses();
     }
@@ -136,8 +140,13 @@ class DomainService {
     // See DaemonCopies::set_fleet_topics().
     void set_fleet_topics(const FleetTopics& topics);
     [[nodiscard]] BackupWatch& backup() { return *backup_; }
-    // See dismiss() of LossTable, ConcernTable and BackupWatch.
-    [[nodiscard]] Result<std::uint64_t> dismiss(const std::string& topic, MonoTime now);
+    // See dismiss() of LossTable, ConcernTable, Deferrals and BackupWatch. The other members
+    // follow.
+    [[nodiscard]] Result<std::uint64_t> dismiss(const std::string& topic, Now now);
+    // Whether a purge could be passed on to the other members now.
+    [[nodiscard]] Status check_order() const;
+    // The store has carried out the purge that the operator gave at `given`.
+    [[nodiscard]] Status pass_on_purge(Order order, MonoTime given, Now now);
     // Starts the rule's `hold`, unless a reader has done so.
     void start_hold(const std::string& topic, Now now);
     // No other daemon counts as caught up until it has all that is stored now.
@@ -160,7 +169,10 @@ class DomainService {
     void on_common_event(const participant::ParticipantEvent& event, Side side, Now now);
     void take_samples(Now now);
     void settle_publishers(Now now);
+    // Passes on the completions that concern other daemons or hosts.
+    void complete_for_others(const store::Completion& completion);
     void on_store_event(Event event, Now now);
+    void on_own_purge(const store::SamplesPurged& answer, Now now);
     void on_purged(const store::GroupPurged& purged);
     void on_won(const store::SamplesWon& won, Now now);
     void send_probes(Now now);

@@ -11,6 +11,7 @@
 #include "store/read/describe.hpp"
 #include "store/read/history_check.hpp"
 #include "store/read/map_versions.hpp"
+#include "store/read/purge_choice.hpp"
 #include "store/read/topics.hpp"
 #include "store/recovery/loaded_store.hpp"
 #include "store/recovery/record_salvage.hpp"
@@ -99,15 +100,16 @@ struct Store::Impl : LoadedStore {
         const bool is_operators = command.ticket != 0 && !command.dry_run;
         if (is_operators && groups.contains(command.group) &&
             formats.withheld().contains(groups[command.group]->hash)) {
-            const Purge purge{arrivals.next() - 1, command.source_writer, command.instance};
+            const Purge purge =
+                purge_of(context, *groups[command.group], command, arrivals.next() - 1);
             committer.save_record(
                 withheld_purge_record(groups[command.group]->meta.key.topic, purge), out);
         }
-        if (is_operators && !command.source_writer && !command.instance &&
-            groups.contains(command.group))
+        if (is_operators && is_of_whole_group(command) && groups.contains(command.group))
             saver.cancel_refused(groups[command.group]->meta.key.topic);
         lifecycle.purge(command, out);
     }
+    void execute(const ReleaseDisposes& command, Out& out) { expiry.release(command, out); }
     void execute(const Append& command, Out& out) { writers.append(command.batch, out); }
     void execute(const WriterGone& command, Out& out) { writers.gone(command, out); }
     void execute(const ResumeWriter& command, Out& out) {
@@ -201,6 +203,7 @@ struct Store::Impl : LoadedStore {
     void execute(const Reconfigure& command, Out& out) {
         options.limits = command.limits;
         options.key_finders = command.key_finders;
+        options.has_members = command.has_members;
         recovery.restart_group();
         lifecycle.update_keys(command, out);
         review_limits(out);

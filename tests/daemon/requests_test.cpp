@@ -31,7 +31,7 @@ TEST_CASE("a request fails if any domain fails, or if none has the topic") {
         return sum ? std::to_string(*sum) : sum.error().detail;
     };
     CHECK(dismissed({2U, 0U, 1U}) == "3");
-    CHECK(dismissed({0U, 0U}) == "dismiss map: no such topic is incomplete");
+    CHECK(dismissed({0U, 0U}) == "dismiss map: no such topic has anything to dismiss");
     CHECK(dismissed({1U, fail(Errc::io, "first"), fail(Errc::io, "second")}) == "first");
 }
 

@@ -59,7 +59,7 @@ TEST_CASE("a purge asks every group of that topic and adds up") {
     CHECK_FALSE(outcome.has_value());
     // An answer to a question nobody asked, or that was answered, is nobody's.
     store.answer(store::SamplesPurged{second.ticket, 2, std::uint64_t{5}});
-    store.answer(store::SamplesPurged{999, 2, std::uint64_t{5}});
+    store.answer(store::SamplesPurged{second.ticket + 999, 2, std::uint64_t{5}});
     CHECK_FALSE(outcome.has_value());
     store.answer(store::SamplesPurged{first.ticket, 0, std::uint64_t{2}});
     store.answer_versions(3);

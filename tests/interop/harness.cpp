@@ -43,11 +43,6 @@ const char* other_build() {
     return std::getenv("DURABILITYD_UNDER_TEST");  // NOLINT(concurrency-mt-unsafe)
 }
 
-std::string program_under_test(std::string_view name) {
-    if (other_build() == nullptr) return test::program_path(name);
-    return fmt::format("{}/{}", other_build(), name);
-}
-
 constexpr std::string_view shared_memory = "/dev/shm";
 
 std::filesystem::path shared_memory_of_peers() {
@@ -67,6 +62,11 @@ double number_after(const std::string& line, std::string_view key) {
 }
 
 }  // namespace
+
+std::string program_under_test(std::string_view name) {
+    if (other_build() == nullptr) return test::program_path(name);
+    return fmt::format("{}/{}", other_build(), name);
+}
 
 std::filesystem::path packaged_rules() {
     constexpr std::string_view file = "config/conf.d/zz-ros2.yaml";
@@ -145,7 +145,17 @@ World::World(std::uint32_t domain, std::string_view topics, std::string_view mor
 void World::configure(std::string_view topics, std::string_view more) const {
     std::ofstream config(directory() / "durabilityd.yaml");
     if (!topics.empty()) config << "topics:\n" << topics;
-    config << more << "log: { level: info }\n";
+    config << more << "log: { level: info }\n" << redundancy_;
+}
+
+void World::join_set(std::string_view name, std::string_view members) {
+    redundancy_ = fmt::format("redundancy: {{ name: {}, members: [{}] }}\n", name, members);
+    std::ofstream(directory() / "durabilityd.yaml", std::ios::app) << redundancy_;
+}
+
+void make_members(World& first, World& second) {
+    first.join_set("first", "first, second");
+    second.join_set("second", "first, second");
 }
 
 std::filesystem::path World::state_directory() const {

@@ -41,6 +41,9 @@ bool has_fastdds_3();
 // The options of a reader that announces no type beside Fast DDS 3, and so matches by type name.
 Words match_by_type_name();
 
+// The daemon or durabilityctl of this build, or of DURABILITYD_UNDER_TEST.
+std::string program_under_test(std::string_view name);
+
 // The rule file that is packaged with the daemon under test.
 std::filesystem::path packaged_rules();
 
@@ -64,6 +67,9 @@ class World {
 
     // For the next start of the daemon.
     void configure(std::string_view topics, std::string_view more) const;
+
+    // Adds the options `redundancy` to the configuration, now and at each configure().
+    void join_set(std::string_view name, std::string_view members);
 
     [[nodiscard]] std::uint32_t domain() const { return domain_; }
     [[nodiscard]] std::filesystem::path directory() const { return directory_.path(); }
@@ -100,6 +106,7 @@ class World {
     std::uint32_t domain_;
     test::ScratchFolder directory_;
     test::ScratchFolder memory_;  // not on a disk, and where the peers see it
+    std::string redundancy_;
     Words daemon_prefix_;
     Words daemon_interfaces_{"--interface", "lo"};
     Words daemon_options_;
@@ -107,6 +114,9 @@ class World {
     std::unique_ptr<test::Process> daemon_;
     mutable std::uint32_t next_file_{0};
 };
+
+// Makes the two daemons the members "first" and "second" of a set.
+void make_members(World& first, World& second);
 
 // A SUMMARY line of a subscriber.
 struct Summary {

@@ -80,6 +80,7 @@ TEST_CASE("of two daemons one serves a late reader, and the other takes over whe
     for (const auto vendor : both_vendors) {
         World better(topics, settings(2));
         World worse(better.domain(), topics, settings(1));
+        make_members(better, worse);
         worse.start_daemon();
         better.start_daemon();
         for (World* world : {&better, &worse}) {
@@ -112,6 +113,7 @@ TEST_CASE("a daemon that was away gets from the other what was published meanwhi
     for (const auto vendor : both_vendors) {
         World better(topics, settings(2));
         World worse(better.domain(), topics, settings(1));
+        make_members(better, worse);
         better.start_daemon();
         worse.start_daemon();
         for (World* world : {&better, &worse})
@@ -139,6 +141,7 @@ TEST_CASE("a daemon that was away gets from the other what was published meanwhi
 TEST_CASE("readers that stay while two daemons come and go get nothing twice", "[daemons][cpu:5]") {
     World better(topics, settings(2));
     World worse(better.domain(), topics, settings(1));
+    make_members(better, worse);
     better.start_daemon();
     worse.start_daemon();
     for (World* world : {&better, &worse})

@@ -152,13 +152,13 @@ TEST_CASE("kept data outlasts an address change, and crash cover does not") {
     CHECK_FALSE(could_reach(local, reader));
 }
 
-TEST_CASE("a node that started before the network is not confined, but reaches no other host") {
+TEST_CASE("a node that started before the network may be confined, and reaches no other host") {
     Host host;
     host.use({});
     const Location writer = host.hear(1, {loopback});
     host.use({wired});
     const Location remote = host.hear(2, {wired + 1});
-    CHECK(could_discover(writer, remote));
+    CHECK_FALSE(could_discover(writer, remote));
     CHECK_FALSE(could_reach(writer, remote));
     CHECK_FALSE(could_discover(remote, host.hear(1, {loopback})));
 }

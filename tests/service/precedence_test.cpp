@@ -362,7 +362,7 @@ TEST_CASE("announcements of others and damaged ones are borne") {
     CHECK(said->priority == 0);
     CHECK(said->host.size() == 255);
     CHECK(said->yields_to.size() == max_peer_services);
-    CHECK(said->takes == ParticipantMarks{});
+    CHECK(said->takes == Marks{});
     REQUIRE(said->knows);
     CHECK(said->knows->to_texts() == std::vector<std::string>{"01234567"});
     participant.properties[1].second = "99999999999999999999";

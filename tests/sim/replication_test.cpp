@@ -405,7 +405,9 @@ TEST_CASE("replication: a dispose with only a key hash is copied without a value
         CAPTURE(which);
         const auto samples = world.daemon(which).retained().at(0);
         REQUIRE(samples.size() == 2);
-        CHECK(samples[0].lifecycle == Lifecycle::data);
+        // The copy of a disposed value is never alive.
+        CHECK(samples[0].lifecycle == (which == 0 ? Lifecycle::data : Lifecycle::dispose));
+        CHECK(samples[0].payload_size > 0);
         CHECK(samples[1].lifecycle == Lifecycle::dispose);
         CHECK(samples[1].payload_size == 0);
     }
@@ -963,6 +965,15 @@ TEST_CASE("replication: the largest message fits into USER_DATA") {
     SyncMessage message{UINT64_MAX, UINT64_MAX, max_sequence_number, UINT64_MAX};
     message.caught_up_with = INT64_MAX;
     message.replies.assign(SyncMessage::most_requests, reply);
+    message.clock_ns = -1;
+    message.orders = message.carried_out = UINT64_MAX;
+    service::Order order{UINT64_MAX, true, std::string(1'024, 'x'), Guid{}, KeyHash{}};
+    for (std::uint32_t i = 0; i < service::Order::most_sources; ++i) {
+        order.sources[{{}, {i}}] = {max_sequence_number, {-1, UINT32_MAX}};
+        if (i < service::Order::most_latched) order.latched[{{}, {i}}] = max_sequence_number;
+        if (i < most_set_members) order.pending.insert(std::string(62, 'x') + std::to_string(i));
+    }
+    CHECK(service::encode(order).size() < SyncMessage::most_request_bytes);
     CHECK(service::encode(message).size() + SyncMessage::most_request_bytes +
               SyncMessage::most_change_bytes <
           wire::StringLimits{}.octets);
@@ -975,9 +986,10 @@ TEST_CASE("replication: a message is read whole or not at all, and may grow") {
     message.requests[0].held.ranges[source] = {{{1}, {4}}, {{7}, max_sequence_number}};
     message.replies = {{8, {{{0x303}, true}}, true, 0x8000'0001}};
     Buffer bytes = service::encode(message);
-    // Earlier versions lack the exits, then the live writers and the offer's depth, then the
-    // reply's depth, then the recorded writers, and then the losses and the offer's flag.
-    const std::set<std::size_t> earlier_versions{1, 3, 13, 14, 16};
+    // Earlier versions lack the orders, then the exits, then the live writers and the offer's
+    // depth, then the reply's depth, then the recorded writers, and then the losses and the offer's
+    // flag.
+    const std::set<std::size_t> earlier_versions{4, 5, 7, 17, 18, 20};
     for (std::size_t size = 0; size < bytes.size(); ++size)
         CHECK(service::decode_sync_message(ByteView(bytes).first(size)) ==
               (earlier_versions.contains(bytes.size() - size) ? std::optional(message)
@@ -987,6 +999,17 @@ TEST_CASE("replication: a message is read whole or not at all, and may grow") {
     message.replies[0].recorded = {{source, {11}}};
     message.replies[0].depth = 5;
     message.exits = {source};
+    message.order = {1,
+                     true,
+                     "jobs",
+                     source,
+                     KeyHash{2},
+                     true,
+                     true,
+                     {{source, {3}}},
+                     {{source, {{4}, {5, 6}}}},
+                     {"beta"},
+                     -7};
     message.replies[0].losses = {
         {{0x303}, service::Loss::Cause::rejected, 2, "depth", {source, {9}}, 10}};
     bytes = service::encode(message);

@@ -12,6 +12,8 @@
 namespace durability::test {
 namespace {
 
+constexpr std::uint64_t operators_ticket = UINT64_MAX;
+
 void trace_command(const store::Command& command, const service::EventLog& log) {
     if (const auto* const gone = std::get_if<store::WriterGone>(&command))
         log.on_trace(fmt::format("group {}: {} is gone {}",
@@ -51,6 +53,7 @@ SimDaemon::SimDaemon(FaultyFileSystem& files,
     options.memory_directory = "/run/0";
     options.sync = config.store.sync.policy;
     options.limits = config.limits;
+    options.has_members = !membership_of(config, addresses.host_name).others.empty();
     options.key_finders = service::key_finders(config);
     const std::vector<std::string> before = files.files();
     std::vector<store::Completion> recovered;
@@ -186,6 +189,25 @@ void SimDaemon::begin_sync(Now now, std::vector<store::Completion>& out) {
     syncing_ = Syncing{after(now.mono, sync_delay), std::move(job)};
 }
 
+void SimDaemon::purge(const std::string& topic, Now now) {
+    const auto latched = service::latched(service_->view(), topic);
+    for (const service::ServedGroup* group : service_->groups().of_topic(topic)) {
+        if (!purging_) purging_ = Purging{{.topic = topic, .latched = latched}, now.mono};
+        ++purging_->answers;
+        waiting_.push_back({after(now.mono, store_delay),
+                            store::PurgeSamples{operators_ticket, group->handle, {}, {}, latched}});
+    }
+}
+
+void SimDaemon::on_purged(const store::SamplesPurged& purged, Now now) {
+    REQUIRE(purged.samples.has_value());
+    for (const auto& [source, last] : purged.removed)
+        store::raise_to(purging_->order.sources[source], last);
+    if (--purging_->answers > 0) return;
+    REQUIRE(service_->pass_on_purge(purging_->order, purging_->given, now).has_value());
+    purging_.reset();
+}
+
 void SimDaemon::run_store(Now now) {
     std::vector<store::Completion> out;
     store_->set_time(now.mono);
@@ -227,6 +249,9 @@ void SimDaemon::run_store(Now now) {
         if (auto* inventory = std::get_if<store::Inventory>(&completion)) {
             begin_service(service_->successor(), std::move(*inventory), now);
             farewell_due_ = after(now.mono, service_->config().replay.handover_window);
+        } else if (const auto* purged = std::get_if<store::SamplesPurged>(&completion);
+                   purged != nullptr && purged->ticket == operators_ticket) {
+            on_purged(*purged, now);
         } else {
             service_->complete(std::move(completion), now);
         }

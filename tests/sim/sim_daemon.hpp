@@ -67,6 +67,10 @@ class SimDaemon {
         service_->on_process_ended(id, end, true, now);
     }
     void start_sync(Now now) { service_->start_sync(now); }
+    // As `durabilityctl purge` and `dismiss` do. The purge is over when the store is no longer
+    // busy.
+    void purge(const std::string& topic, Now now);
+    void dismiss(const std::string& topic, Now now) { std::ignore = service_->dismiss(topic, now); }
     void turn(Now now);
     [[nodiscard]] MonoTime next_deadline() const;
     [[nodiscard]] std::optional<rtps::Transmit> next_transmit(service::Side side);
@@ -100,7 +104,9 @@ class SimDaemon {
     // The retained samples of each group.
     [[nodiscard]] std::vector<std::vector<store::ListedSample>> retained();
     // Commands that the store has not carried out, and syncs under way.
-    [[nodiscard]] bool store_busy() const { return !waiting_.empty() || syncing_.has_value(); }
+    [[nodiscard]] bool store_busy() const {
+        return !waiting_.empty() || syncing_.has_value() || purging_.has_value();
+    }
 
   private:
     struct Waiting {
@@ -111,6 +117,12 @@ class SimDaemon {
         MonoTime due;
         store::SyncJob job;
     };
+    struct Purging {
+        service::Order order;
+        MonoTime given;
+        std::size_t answers{0};  // that are missing
+    };
+    void on_purged(const store::SamplesPurged& purged, Now now);
     void take_commands(Now now);
     void run_store(Now now);
     void begin_sync(Now now, std::vector<store::Completion>& out);
@@ -125,6 +137,7 @@ class SimDaemon {
     std::unique_ptr<service::DomainService> service_;
     std::deque<Waiting> waiting_;
     std::optional<Syncing> syncing_;
+    std::optional<Purging> purging_;
     MonoTime load_due_{MonoTime::min()};
     DaemonAddresses addresses_;
     bool replacing_{false};

@@ -130,9 +130,33 @@ void World::give_addresses(Host& host) {
     host.addresses.group = group_;
 }
 
+Config World::config_for(std::size_t which, Config given) const {
+    if (trusts_all_hosts && given.trusted_hosts.empty()) given.trusted_hosts = {"0.0.0.0/0"};
+    if (given.redundancy.name.empty()) given.redundancy.name = "d" + std::to_string(which);
+    if (!members_.contains(which) || !config.redundancy.members.empty()) return given;
+    given.redundancy.members.clear();
+    for (const std::size_t member : members_)
+        given.redundancy.members.push_back("d" + std::to_string(member));
+    return given;
+}
+
+void World::add_member(std::size_t which) {
+    for (std::size_t first = 0; first < set_size; ++first)
+        members_.insert(first);
+    if (unrelated.contains(which) || members_.size() == most_set_members ||
+        !members_.insert(which).second)
+        return;
+    for (const std::size_t member : members_) {
+        if (!has_daemon(member)) continue;
+        daemon(member).reload(config_for(member, daemon(member).service().config()), now_);
+        transmit_all(*hosts_[member]);
+    }
+}
+
 SimDaemon& World::start_daemon(std::size_t which) {
     while (hosts_.size() <= which)
         add_host();
+    add_member(which);
     Host& host = *hosts_[which];
     // The simulated daemon does not store its identity, which this marker makes void.
     if (std::ranges::count(host.files.files(), "/run/0/unsaved-ids") != 0) move_daemon(which);
@@ -149,8 +173,8 @@ SimDaemon& World::start_daemon(std::size_t which) {
     }
     if (std::exchange(host.addresses.credentials, daemon_credentials) != daemon_credentials)
         lose_keys(which);
-    host.daemon =
-        std::make_unique<SimDaemon>(host.files, config, host.addresses, now_, sweep_interval);
+    host.daemon = std::make_unique<SimDaemon>(
+        host.files, config_for(which, config), host.addresses, now_, sweep_interval);
     host.addresses.are_new = false;
     host.daemon->load_delay = load_delay;
     host.next_turn = now_.mono;
@@ -160,7 +184,7 @@ SimDaemon& World::start_daemon(std::size_t which) {
 
 std::vector<TopicEffect> World::reload(std::size_t which) {
     Host& host = *hosts_[which];
-    auto effects = host.daemon->reload(config, now_);
+    auto effects = host.daemon->reload(config_for(which, config), now_);
     transmit_all(host);
     return effects;
 }

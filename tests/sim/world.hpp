@@ -87,6 +87,11 @@ class World {
     // --- the daemon, or that of the given number
     Duration sweep_interval{std::chrono::seconds{30}};  // of daemons that start
     Config config;  // in force at the next start; keeps everything, serves TRANSIENT_LOCAL writers
+    // Unless `config` has such options itself, the daemons that have started so far are the members
+    // of one set, with at least the first `set_size`, and all hosts are trusted.
+    std::size_t set_size{0};
+    std::set<std::size_t> unrelated;  // daemons that are no members
+    bool trusts_all_hosts{true};
     Duration load_delay{0};  // likewise: see SimDaemon
     // Busy daemons: each takes what comes, and sees to everything else only so often.
     Duration turn_interval{0};
@@ -216,6 +221,8 @@ class World {
         }
     };
     void add_host();
+    [[nodiscard]] Config config_for(std::size_t which, Config given) const;
+    void add_member(std::size_t which);
     [[nodiscard]] static const DaemonAddresses& addresses_of(const Host& host) {
         return host.daemon ? host.daemon->addresses() : host.addresses;
     }
@@ -233,6 +240,7 @@ class World {
 
     Now now_;
     Locator group_;
+    std::set<std::size_t> members_;
     std::vector<std::unique_ptr<Host>> hosts_;
     std::vector<std::unique_ptr<Process>> processes_;
     std::set<SimNetwork::Machine> isolated_;

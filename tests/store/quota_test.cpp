@@ -45,7 +45,7 @@ TEST_CASE_METHOD(StoreTables, "Quota pauses a writer only if waiting can help", 
 
 TEST_CASE_METHOD(StoreTables, "Quota offers freed space to as many writers as fit", "[parts]") {
     options.limits.total_samples = 1;
-    groups.add_samples(1);
+    groups.add_samples(group, 1);
     AppendBatch::Entry entry;
     for (const Guid& guid : {writer_guid(1), writer_guid(2)}) {
         entry.transport_writer = guid;
@@ -55,7 +55,7 @@ TEST_CASE_METHOD(StoreTables, "Quota offers freed space to as many writers as fi
     quota.offer_space(out);
     CHECK(out.empty());
 
-    groups.remove_samples(1);
+    groups.remove_samples(group, 1);
     quota.offer_space(out);
     const auto offers = take<WriterRoom>();
     REQUIRE(offers.size() == 1);

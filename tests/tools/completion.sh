@@ -77,7 +77,7 @@ expect() {
     }
 }
 
-verbs=$("$durabilityctl" --help | sed -n '/ commands:$/,/^$/s/^  \([a-z]*\).*/\1/p' | sort | xargs)
+verbs=$("$durabilityctl" --help | sed -n '/ commands:$/,/^$/s/^  \([a-z-]*\).*/\1/p' | sort | xargs)
 [ "$(wc -w <<<"$verbs")" -ge 10 ] || { echo "found only the commands: $verbs"; status=1; }
 expect "durabilityctl " "$verbs"
 expect "durabilityctl ver" "verify"

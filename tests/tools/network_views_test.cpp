@@ -71,6 +71,7 @@ class WebPage {
         const auto url = process_.wait_line("http://127.0.0.1:", patience);
         REQUIRE(url);
         port_ = static_cast<std::uint16_t>(std::stoi(url->substr(url->rfind(':') + 1)));
+        path_ = url->substr(url->find('/', url->rfind(':')), 33);
     }
 
     [[nodiscard]] std::string get(const std::string& target,
@@ -86,7 +87,7 @@ class WebPage {
                           reinterpret_cast<const sockaddr*>(&server),
                           sizeof server) == 0);
         const std::string request =
-            "GET " + target + " HTTP/1.1\r\n" + fields + "Connection: close\r\n\r\n";
+            "GET " + path_ + target + " HTTP/1.1\r\n" + fields + "Connection: close\r\n\r\n";
         REQUIRE(::send(connection.get(), request.data(), request.size(), MSG_NOSIGNAL) > 0);
         std::string response;
         std::array<char, 4'096> part{};
@@ -98,6 +99,7 @@ class WebPage {
   private:
     FakeDaemon daemon_{troubled_answer};
     Process process_;
+    std::string path_;
     std::uint16_t port_{0};
 };
 

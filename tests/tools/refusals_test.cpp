@@ -141,8 +141,9 @@ TEST_CASE("every command says what can be done where no daemon answers") {
         // These look at files, and need no daemon; top wants a terminal first, and web, wait
         // and sync wait for the daemon.
         if (command->name == "verify" || command->name == "repair" || command->name == "dump" ||
-            command->name == "play" || command->name == "setup" || command->name == "top" ||
-            command->name == "web" || command->name == "wait" || command->name == "sync") {
+            command->name == "play" || command->name == "setup" ||
+            command->name == "remove-member" || command->name == "top" || command->name == "web" ||
+            command->name == "wait" || command->name == "sync") {
             continue;
         }
         const Ran ran = run_tool(typed(*command, {"--socket", "/nonexistent/control.sock"}));

@@ -135,6 +135,13 @@ enum class RosNodeNames : std::uint8_t {
     hidden,  // begin with an underscore, and differ between hosts
     plain    // /durabilityd and /durabilityd/replay
 };
+// With whom the nodes' own settings let them communicate.
+enum class Reach : std::uint8_t {
+    all,
+    subnet,  // the subnets of this host's interfaces
+    host,    // this host, and the configured peers and discovery servers
+    none     // only their own process
+};
 enum class KeyedChoice : std::uint8_t {
     automatic,
     yes,
@@ -233,6 +240,7 @@ struct Config {
         std::optional<std::uint16_t> port_base{7400};  // nothing: auto
         std::vector<std::string> discovery_servers{};  // of Fast DDS: "10.0.0.7:11811"
         bool ipv6{false};                              // UDP over IPv6 beside IPv4
+        Reach reach{Reach::all};
     } network;
     std::vector<AccessRule> access;
     struct Store {
@@ -280,6 +288,13 @@ struct Config {
         std::string enclave{"/durabilityd"};
     } security{};
     bool diagnostics{false};  // publish on the ROS 2 topic /diagnostics
+    // The daemons that copy from each other: SEVERAL DAEMONS in durabilityd(8).
+    struct Redundancy {
+        std::vector<std::string> members;  // their names; this daemon's own may be among them
+        std::string name;                  // of this daemon; empty: the host name
+    } redundancy{};
+    // Addresses and networks whose nodes may replace a kept map.
+    std::vector<std::string> trusted_hosts{};
 };
 
 }  // namespace durability

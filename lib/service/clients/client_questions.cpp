@@ -4,6 +4,7 @@
 #include "discovery/endpoint_location.hpp"
 #include "discovery/matching.hpp"
 #include "service/ingest/ingest.hpp"
+#include "service/peers/peer_services.hpp"
 #include "service/replay/replay.hpp"
 #include "service/replication/replication.hpp"
 #include "service/rules/observed_groups.hpp"
@@ -40,6 +41,14 @@ void add_unserved(const GroupMeta& meta,
     (is_of_other_type(meta, reader) ? check.other_type : check.other_qos).push_back(meta.key);
 }
 
+// Whether the daemon has known no other host for long enough to have heard the daemons there.
+bool is_network_new(const discovery::Spdp& spdp, MonoTime now) {
+    return std::ranges::none_of(spdp.participants(), [&](const auto& entry) {
+        return !entry.second.user->is_on_this_host &&
+               now > after(entry.second.found, Timing::peer_silence);
+    });
+}
+
 }  // namespace
 
 bool ClientQuestions::note(const discovery::EndpointData& endpoint, MonoTime now) {
@@ -68,7 +77,18 @@ void ClientQuestions::on_writer(const discovery::EndpointData& writer, MonoTime 
 }
 
 void ClientQuestions::on_reader(const discovery::EndpointData& reader, MonoTime now) {
-    if (note(reader, now)) replication_.fetch(reader.topic, now);
+    if (!note(reader, now)) return;
+    replication_.fetch(reader.topic, now);
+    // A link may have just returned: to a member, or to the network of a visiting daemon.
+    const Location location = discovery::location_of(parts_.replay_side.spdp(), reader);
+    const bool may_be_visiting = !location.is_on_this_machine() &&
+                                 now > after(started_, Timing::peer_silence) &&
+                                 is_network_new(parts_.replay_side.spdp(), now);
+    if (replication_.absence(location) == Replication::Absence::none &&
+        (!may_be_visiting || services_.deferrals().has_samples(reader.topic)))
+        return;
+    replication_.search(now);
+    open_.at(reader.guid).searched_until = after(now, Timing::peer_rediscovery);
 }
 
 void ClientQuestions::on_ingest_event(const participant::ParticipantEvent& event, MonoTime now) {
@@ -132,6 +152,27 @@ std::string_view ClientQuestions::judge_writer(const Guid& guid, Question& quest
     return has_gap ? verdict_partial : verdict_complete;
 }
 
+bool ClientQuestions::may_answer(const discovery::EndpointData& reader,
+                                 const Question& question,
+                                 MonoTime now) {
+    const PeerServices::Objection objection =
+        services_.objection_to(reader, discovery::location_of(parts_.replay_side.spdp(), reader));
+    if (const MonoTime until = std::max(question.searched_until, objection.until); now < until) {
+        due_ = std::min(due_, until);
+        return false;
+    }
+    if (objection.is_lasting) return false;
+    Reachability& reachability = parts_.replay.reachability();
+    bool is_answered_there = false;
+    for (const GuidPrefix& daemon : objection.daemons) {
+        if (reachability.is_unreachable(daemon)) continue;
+        is_answered_there = true;
+        if (!reachability.is_responsive(daemon, question.asked))
+            reachability.monitor(daemon, now, now);
+    }
+    return !is_answered_there && !replication_.may_have_more(reader, question.asked);
+}
+
 bool ClientQuestions::is_ready_for(const discovery::EndpointData& reader,
                                    const Question& question,
                                    MonoTime now) {
@@ -144,8 +185,7 @@ bool ClientQuestions::is_ready_for(const discovery::EndpointData& reader,
         return group->state != ServedGroup::State::open || !group->types.settled;
     };
     const Location location = discovery::location_of(parts_.replay_side.spdp(), reader);
-    if ((location.is_confined && !location.is_local) ||
-        replication_.may_have_more(reader, question.asked) ||
+    if ((location.is_confined && !location.is_local) || !may_answer(reader, question, now) ||
         std::ranges::any_of(parts_.context.groups.of_topic(reader.topic), is_unready))
         return false;
     // A reader that is older than the daemon seems confined until its next multicast.
@@ -194,25 +234,38 @@ HistoryAnswer ClientQuestions::request_history(const discovery::EndpointData& re
 
 std::string_view ClientQuestions::judge_reader(const Guid& guid, Question& question, MonoTime now) {
     const discovery::EndpointData* const reader = parts_.replay_side.sedp().find_reader(guid);
-    if (reader == nullptr || !is_ready_for(*reader, question, now)) return {};
+    if (reader == nullptr) return {};
+    if (!is_ready_for(*reader, question, now)) {
+        // What the daemon waits for may bring samples that the round has lacked.
+        if (question.has_round)
+            question = {question.number, parts_.context.next_ticket(), question.asked};
+        return {};
+    }
+    question.has_round = true;
     for (const auto& [source, writer] : match_reports_) {
         if (writer.topic == reader->topic) parts_.replay.on_delivery_report(writer, {});
     }
-    store::CheckHistory check{question.ticket};
+    // A program that is told "empty" writes its defaults, and these would replace the member's
+    // data.
+    const bool needs_values =
+        replication_.absence(discovery::location_of(parts_.replay_side.spdp(), *reader)) ==
+        Replication::Absence::missing;
+    store::CheckHistory check{.ticket = question.ticket, .seeks_values = needs_values};
     const HistoryAnswer answer = request_history(*reader, check, now);
     if (answer == HistoryAnswer::pending) return {};
     if (answer == HistoryAnswer::unable || parts_.context.access.denial(group_key(*reader)))
         return verdict_unable;
     if (!std::exchange(question.is_checked, true))
         parts_.context.commands.emplace_back(std::move(check));
-    if (!question.is_whole) return {};
-    return *question.is_whole ? verdict_complete : verdict_unable;
+    if (!question.checked) return {};
+    if (!question.checked->is_whole) return verdict_unable;
+    return needs_values && !question.checked->has_values ? "" : verdict_complete;
 }
 
 void ClientQuestions::on_checked(const store::HistoryChecked& checked) {
     for (auto& [guid, question] : open_) {
         if (question.ticket != checked.ticket) continue;
-        question.is_whole = checked.is_whole;
+        question.checked = checked;
         due_ = MonoTime::min();
     }
 }

@@ -11,13 +11,15 @@
 
 namespace durability::service {
 
+class PeerServices;
 class Replication;
 
 class ClientQuestions {
   public:
-    ClientQuestions(const DomainParts& parts, Replication& replication)
+    ClientQuestions(const DomainParts& parts, Replication& replication, PeerServices& services)
         : parts_(parts),
           replication_(replication),
+          services_(services),
           board_(parts.replay_side, parts.ingest_side.prefix()) {}
 
     void on_ingest_event(const participant::ParticipantEvent& event, MonoTime now);
@@ -36,9 +38,12 @@ class ClientQuestions {
         int heartbeats{0};
         SequenceNumber last{};
         MonoTime probed{MonoTime::min()};
-        // Of a reader: whether the store was asked if the reader has everything, and its answer.
+        // Of a reader: whether its round was requested, whether the store was asked if the reader
+        // has everything, and its answer.
+        bool has_round{false};
         bool is_checked{false};
-        std::optional<bool> is_whole{};
+        std::optional<store::HistoryChecked> checked{};
+        MonoTime searched_until{MonoTime::min()};  // other daemons may answer a search until then
     };
     // Returns whether the endpoint has a new question.
     bool note(const discovery::EndpointData& endpoint, MonoTime now);
@@ -52,6 +57,10 @@ class ClientQuestions {
     [[nodiscard]] bool is_ready_for(const discovery::EndpointData& reader,
                                     const Question& question,
                                     MonoTime now);
+    // Whether this daemon, and no other, is the one to answer.
+    [[nodiscard]] bool may_answer(const discovery::EndpointData& reader,
+                                  const Question& question,
+                                  MonoTime now);
     // Has the reader's deliveries send everything. Adds their groups to `check`.
     [[nodiscard]] HistoryAnswer request_history(const discovery::EndpointData& reader,
                                                 store::CheckHistory& check,
@@ -59,6 +68,7 @@ class ClientQuestions {
 
     DomainParts parts_;
     Replication& replication_;
+    PeerServices& services_;
     AnswerBoard board_;
     std::map<Guid, std::uint64_t> latest_;  // the number of each endpoint's last question
     std::map<Guid, Question> open_;

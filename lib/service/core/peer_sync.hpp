@@ -4,6 +4,7 @@
 
 #include "base/time.hpp"
 #include "model/guid.hpp"
+#include "model/location.hpp"
 
 #include <string>
 
@@ -16,7 +17,17 @@ class PeerSync {
     PeerSync& operator=(const PeerSync&) = delete;
     virtual ~PeerSync() = default;
 
+    [[nodiscard]] virtual bool has_members() const { return false; }
+    // Whether a member can be reached.
     [[nodiscard]] virtual bool has_peers() const { return false; }
+    // Whether that replay participant is a member's, and has nothing of the topic that was purged
+    // here.
+    [[nodiscard]] virtual bool takes_copies(const GuidPrefix& /*sender*/,
+                                            const std::string& /*topic*/) const {
+        return false;
+    }
+    // Whether a member has run on the host of that remote participant, in this run.
+    [[nodiscard]] virtual bool is_member_host(const Location& /*location*/) const { return false; }
     // The other daemons may have samples of the topic that this one lacks.
     virtual void fetch(const std::string& /*topic*/, MonoTime /*now*/) {}
     // Just after the start, a fetch of the topic is due from the daemons that are yet to be found.

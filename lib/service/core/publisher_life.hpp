@@ -24,6 +24,7 @@ struct PublisherLife {
     // When the daemon last stopped serving its topic. A reboot has ended the local writers.
     bool was_live_before_start{false};
     bool is_discovered{false};  // in this run
+    bool is_emptied{false};     // the store is known to have none of its samples
     std::string topic{};
     std::optional<WriteOrder> last_write{};  // in this run; only on tf_static or under crash cover
     // The source timestamp of the last sample that has arrived as a copy or in a backlog.

@@ -51,6 +51,10 @@ void save_publisher(Context& context,
         context.save(store::RecordType::displaced, source, {1});
     if (!publisher.is_displaced && before.is_displaced)
         context.erase(store::RecordType::displaced, source);
+    if (publisher.is_stranger && !before.is_stranger)
+        context.save(store::RecordType::stranger, source, {1});
+    if (!publisher.is_stranger && before.is_stranger)
+        context.erase(store::RecordType::stranger, source);
     if (publisher.copied_through > before.copied_through) {
         Buffer value;
         ByteWriter(value).i64(publisher.copied_through.value);
@@ -96,6 +100,8 @@ void erase_publisher(Context& context,
         context.erase(store::RecordType::imported, source);
     if (removed.is_displaced && !kept.is_displaced)
         context.erase(store::RecordType::displaced, source);
+    if (removed.is_stranger && !kept.is_stranger)
+        context.erase(store::RecordType::stranger, source);
     if (removed.copied_through.value != 0 && kept.copied_through.value == 0)
         context.erase(store::RecordType::copied, source);
     if (removed.overtaken != Overtaken{} && kept.overtaken == Overtaken{})
@@ -124,6 +130,8 @@ void restore_extension(const store::Record& record, std::map<Guid, PublisherLife
     }
     if (const auto source = source_of_key(store::RecordType::displaced, record.key))
         lives[*source].publisher.is_displaced = true;
+    if (const auto source = source_of_key(store::RecordType::stranger, record.key))
+        lives[*source].publisher.is_stranger = true;
     if (const auto source = source_of_key(store::RecordType::copied, record.key))
         lives[*source].publisher.copied_through = {ByteReader(record.value).i64()};
     if (const auto source = source_of_key(store::RecordType::overtaken, record.key)) {
@@ -141,6 +149,7 @@ Publisher with_extensions(Publisher decoded, const Publisher& known) {
     apply_ipv6(decoded.location, encode_ipv6(known.location));
     decoded.is_imported = known.is_imported;
     decoded.is_displaced = known.is_displaced;
+    decoded.is_stranger = known.is_stranger;
     decoded.copied_through = known.copied_through;
     decoded.overtaken = known.overtaken;
     decoded.parents = known.parents;

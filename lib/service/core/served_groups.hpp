@@ -192,6 +192,11 @@ struct ServedGroup {
     [[nodiscard]] bool is_shown_to(const GuidPrefix& process) const {
         return !is_hidden && (!policy.hides_when_idle || shown_to.contains(process));
     }
+    // Whether daemons on other hosts get the group's samples.
+    [[nodiscard]] bool is_replicated() const {
+        return policy.is_shared_with_daemons && !policy.is_for_local_readers() &&
+               !meta.key.stays_on_host;
+    }
     // The group has never had a sample, and gives way at limits.served_groups.
     [[nodiscard]] bool is_idle() const {
         return origin == Origin::writer && !has_data && authors.empty();

@@ -140,6 +140,9 @@ void SourceTable::on_group_opened(ServedGroup& group, const store::OpenedGroup& 
         life.topic = group.meta.key.topic;
         if (group.returning.contains(source)) note_downtime(life, group.meta.key);
     }
+    for (const store::KnownWriter& writer : stored.writers) {
+        if (writer.retained == 0) on_emptied(writer.source_writer);
+    }
     changes_.topics.insert(group.meta.key.topic);
 }
 
@@ -207,6 +210,7 @@ void SourceTable::on_alive(const ServedGroup& group,
     if (life == lives_.end()) return;
     life->second.topic = group.meta.key.topic;
     life->second.is_discovered = true;
+    life->second.is_emptied = false;
     update(writer.source, [&](Publisher& publisher) {
         if (!publisher.is_live()) publisher.cover_end = Publisher::CoverEnd::none;
         publisher.process_end = {};
@@ -424,6 +428,10 @@ bool SourceTable::on_imported(const Guid& source, Arrival through) {
     return true;
 }
 
+void SourceTable::on_emptied(const Guid& source) {
+    if (contains(source) && !of(source).is_live()) lives_.at(source).is_emptied = true;
+}
+
 void SourceTable::on_clock(const Guid& source, WriterClock clock) {
     if (contains(source) && of(source).seen_clock != WriterClock::synchronized)
         update(source, [&](Publisher& publisher) { publisher.seen_clock = clock; });
@@ -489,7 +497,8 @@ std::vector<const PublisherLife*> SourceTable::lives_on(const GroupKey& key) con
         const GroupKey& other = group->meta.key;
         if (other.type != key.type || other.partitions != key.partitions) continue;
         for (const Guid& source : group->authors) {
-            if (const auto life = lives_.find(source); life != lives_.end())
+            if (const auto life = lives_.find(source);
+                life != lives_.end() && !life->second.publisher.is_stranger)
                 lives.push_back(&life->second);
         }
     }

@@ -152,6 +152,8 @@ class SourceTable {
     void inherit_frame(const Guid& source, const std::string& frame);
     // See Publisher::is_imported. False: the source's samples reach all local readers anyway.
     bool on_imported(const Guid& source, Arrival through);
+    // See PublisherLife::is_emptied. A live source may publish again at any time.
+    void on_emptied(const Guid& source);
     // What the arrival of the source's samples shows of its clock.
     void on_clock(const Guid& source, WriterClock clock);
     // One of several endpoints with this persistence GUID has ended. The lease of an earlier one
@@ -179,7 +181,7 @@ class SourceTable {
     [[nodiscard]] const Publisher& of(const Guid& source) const {
         return life_of(source).publisher;
     }
-    // The authors of all groups with that topic, type and partitions.
+    // The authors of all groups with that topic, type and partitions, without strangers.
     [[nodiscard]] std::vector<const PublisherLife*> lives_on(const GroupKey& key) const;
     [[nodiscard]] std::vector<Guid> sources_of(const GuidPrefix& participant) const;
     // The GUID of a secured writer or of a put names no vendor.

@@ -27,8 +27,14 @@ Buffer concern_key(store::RecordType type, const Buffer& subject) {
     return key;
 }
 
-Buffer lost_version_key(const std::string& topic) {
-    return concern_key(store::RecordType::lost_version, {topic.begin(), topic.end()});
+Buffer topic_key(store::RecordType type, const std::string& topic) {
+    return concern_key(type, {topic.begin(), topic.end()});
+}
+
+void restore_text(const Buffer& value, std::map<std::string, std::string>& texts) {
+    const auto end = std::ranges::find(value, 0);
+    if (end != value.end())
+        texts.emplace(std::string(value.begin(), end), std::string(std::next(end), value.end()));
 }
 
 Buffer conflict_key(const GroupKey& key) {
@@ -49,20 +55,29 @@ void ConcernTable::restore(const store::Record& record) {
         if (const auto request = decode_group_meta(record.value))
             requests_.emplace(request->key, *request);
     } else if (has_type(record, store::RecordType::lost_version)) {
-        const auto end = std::ranges::find(record.value, 0);
-        if (end != record.value.end())
-            lost_versions_.emplace(std::string(record.value.begin(), end),
-                                   std::string(std::next(end), record.value.end()));
+        restore_text(record.value, lost_versions_);
+    } else if (has_type(record, store::RecordType::refused_map)) {
+        restore_text(record.value, refused_maps_);
     }
 }
 
-void ConcernTable::on_version_dropped(const store::VersionDropped& dropped) {
-    if (lost_versions_.size() >= most_concerns) return;
-    std::string& reason = lost_versions_[dropped.topic];
-    if (std::exchange(reason, dropped.reason) == dropped.reason) return;
-    const std::string value = dropped.topic + '\0' + reason;
+void ConcernTable::note(store::RecordType type,
+                        Texts& texts,
+                        const std::string& topic,
+                        const std::string& text) {
+    if (texts.size() >= most_concerns || std::exchange(texts[topic], text) == text) return;
+    const std::string value = topic + '\0' + text;
     context_.save(
-        store::RecordKind::identity, lost_version_key(dropped.topic), {value.begin(), value.end()});
+        store::RecordKind::identity, topic_key(type, topic), {value.begin(), value.end()});
+}
+
+void ConcernTable::on_version_dropped(const store::VersionDropped& dropped) {
+    note(store::RecordType::lost_version, lost_versions_, dropped.topic, dropped.reason);
+}
+
+void ConcernTable::on_refused_map(const std::string& topic, const Publisher& stranger) {
+    const std::string& host = stranger.location.host;
+    note(store::RecordType::refused_map, refused_maps_, topic, host.substr(0, host.find('%')));
 }
 
 void ConcernTable::on_writer(const ServedGroup& group, const EndpointQos& writer) {
@@ -88,8 +103,13 @@ void ConcernTable::on_group_removed(const GroupKey& key) {
 }
 
 std::uint64_t ConcernTable::dismiss(const std::string& topic) {
-    std::uint64_t count = lost_versions_.erase(topic);
-    if (count > 0) context_.erase(store::RecordKind::identity, lost_version_key(topic));
+    std::uint64_t count = 0;
+    for (const auto& [type, texts] : {std::pair(store::RecordType::lost_version, &lost_versions_),
+                                      std::pair(store::RecordType::refused_map, &refused_maps_)}) {
+        if (texts->erase(topic) == 0) continue;
+        ++count;
+        context_.erase(store::RecordKind::identity, topic_key(type, topic));
+    }
     for (auto at = requests_.begin(); at != requests_.end();) {
         const auto& [key, request] = *at++;
         if (key.topic != topic) continue;
@@ -134,6 +154,19 @@ std::vector<DomainConcern> ConcernTable::all() const {
         concerns.push_back({topic,
                             "a version was lost: " + reason,
                             "remove the cause, and run " + dismiss_command(topic)});
+    }
+    for (const auto& [topic, host] : refused_maps_) {
+        concerns.push_back(
+            {topic,
+             fmt::format("a node on {} has published another map; the kept one stays, and that one "
+                         "becomes a version when its node has ended",
+                         host),
+             fmt::format("to use it, see {}; to let that host replace the map, add {} to "
+                         "trusted_hosts; then run {}",
+                         cited(shell_command("sudo durabilityctl history",
+                                             ros_topic_of_dds(topic).value_or(topic))),
+                         host,
+                         dismiss_command(topic))});
     }
     for (const auto& [key, request] : requests_) {
         const std::string fields = fmt::format("{}", fmt::join(shortfall(request), ", "));

@@ -4,6 +4,7 @@
 #include "discovery/peer_facts.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
+#include "service/rules/rule_quota.hpp"
 
 #include <fmt/format.h>
 
@@ -106,11 +107,13 @@ void GroupOpener::ask_store(ServedGroup& group, GroupMeta meta) {
     readers_.reserve(group);
     group.ticket = context_.next_ticket();
     asked_.emplace(group.ticket, group.meta.key);
-    context_.commands.emplace_back(store::OpenGroup{group.ticket,
-                                                    std::move(meta),
-                                                    flush_of(group.rule),
-                                                    versions_of(group.rule),
-                                                    losses_.unconfirmed(group.meta.key)});
+    context_.commands.emplace_back(
+        store::OpenGroup{group.ticket,
+                         std::move(meta),
+                         flush_of(group.rule),
+                         versions_of(group.rule),
+                         losses_.unconfirmed(group.meta.key),
+                         lacks_rule(group.rule, group.meta.key.durability)});
 }
 
 ServedGroup* GroupOpener::on_group_opened(const store::GroupOpened& opened, Now now) {

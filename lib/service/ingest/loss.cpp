@@ -7,6 +7,7 @@
 #include "base/text.hpp"
 #include "model/group_codec.hpp"
 #include "model/ros_names.hpp"
+#include "service/rules/rule_quota.hpp"
 #include "store/api/commands.hpp"
 
 #include <fmt/format.h>
@@ -17,11 +18,15 @@ namespace durability::service {
 namespace {
 
 std::string option_of(const std::string& limit) {
-    return limit.starts_with("limits.") ? limit : "contract." + limit;
+    const bool is_of_store = limit.starts_with("limits.") || limit.starts_with("the ");
+    return is_of_store ? limit : "contract." + limit;
 }
 
-std::string cure_of_limit(const std::string& limit) {
-    if (limit.starts_with("limits.")) return fmt::format("raise {}, and write them again", limit);
+std::string cure_of_limit(const Loss& loss) {
+    const std::string& limit = loss.limit;
+    if (limit == store::quota_without_rule)
+        return cure_of_quota(loss.topic) + ", and write them again";
+    if (option_of(limit) == limit) return fmt::format("raise {}, and write them again", limit);
     return fmt::format(
         "raise {} in a rule for the topic, or in default_contract, and write them again",
         option_of(limit));
@@ -37,10 +42,10 @@ ServeReason cause_and_cure(const Loss& loss) {
     switch (loss.cause) {
         case Loss::Cause::evicted:
             return {fmt::format("{} has evicted {}", option_of(loss.limit), samples),
-                    cure_of_limit(loss.limit)};
+                    cure_of_limit(loss)};
         case Loss::Cause::rejected:
             return {fmt::format("{} has rejected {}", option_of(loss.limit), samples),
-                    cure_of_limit(loss.limit)};
+                    cure_of_limit(loss)};
         case Loss::Cause::before_match:
             return {fmt::format("a writer wrote {} before it had matched the daemon, and Cyclone "
                                 "DDS keeps nothing before a match",

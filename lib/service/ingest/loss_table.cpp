@@ -211,7 +211,7 @@ void LossTable::add_inherited(const ServedGroup& group, Loss loss, Now now) {
 }
 
 void LossTable::insert(const ServedGroup& group, Loss loss, Now now) {
-    if (group.policy.is_cover() || is_observed(group)) return;
+    if (group.policy.is_cover() || is_observed(group) || is_dismissed(loss)) return;
     const GroupKey& key = group.meta.key;
     loss.topic = key.topic;
     loss.noticed = now.mono;
@@ -393,6 +393,27 @@ std::uint64_t LossTable::dismiss(const std::string& topic) {
         if (key.topic == topic) clear(key);
     }
     return before - groups_.size();
+}
+
+void LossTable::dismiss_earlier(const std::string& topic,
+                                WallTime time,
+                                const store::LastSamples& sources) {
+    constexpr std::size_t most_dismissed = 4'096;
+    if (dismissed_.size() > most_dismissed) dismissed_.clear();
+    for (const auto& [source, last] : sources)
+        dismissed_[source] = last.number;
+    for (auto at = groups_.begin(); at != groups_.end();) {
+        const GroupKey& key = (at++)->first;
+        if (key.topic == topic)
+            end_if(key, [&](const Loss& loss) {
+                return loss.written_before <= time || is_dismissed(loss);
+            });
+    }
+}
+
+bool LossTable::is_dismissed(const Loss& loss) const {
+    const auto last = dismissed_.find(loss.writer);
+    return loss.is_gap() && last != dismissed_.end() && loss.last <= last->second;
 }
 
 void LossTable::on_group_removed(const GroupKey& key) {

@@ -69,6 +69,11 @@ class LossTable {
     void clear(const GroupKey& key);
     // The operator accepts the topic's losses. Returns how many groups had any.
     std::uint64_t dismiss(const std::string& topic);
+    // The same on another member's word: for the losses before that time, and those up to the last
+    // sample of one of `sources`, also if they are noticed later in this run.
+    void dismiss_earlier(const std::string& topic,
+                         WallTime time,
+                         const store::LastSamples& sources);
     // The empty group is removed. Its loss is still reported, unless there are too many.
     void on_group_removed(const GroupKey& key);
 
@@ -100,6 +105,7 @@ class LossTable {
         std::map<Guid, LostSamples> lost_samples{};  // by source
     };
     void add_missed(ServedGroup& group, const Loss& loss, Now now) const;
+    [[nodiscard]] bool is_dismissed(const Loss& loss) const;
     void insert(const ServedGroup& group, Loss loss, Now now);
     // See LossRecord::counted.
     [[nodiscard]] SequenceNumber last_before_match(const GroupKey& key, const Guid& source) const;
@@ -116,6 +122,7 @@ class LossTable {
     std::map<GroupKey, Entry> groups_;
     std::map<GroupKey, Unreported> unreported_;  // the groups whose report waits for a fetch
     std::map<GroupKey, std::map<Guid, SequenceNumber>> recorded_by_peer_;
+    std::map<Guid, SequenceNumber> dismissed_;  // see dismiss_earlier()
     MonoTime expiry_due_{MonoTime::min()};
 };
 

@@ -251,7 +251,9 @@ void Recorder::review_matches(Now now) {
 }
 
 void Recorder::take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now now) {
-    if (sample.irrelevant) return batch_.mark(group.handle, sample.writer, sample.number);
+    if (sample.irrelevant ||
+        !context_.peer_sync->takes_copies(sample.writer.prefix, group.meta.key.topic))
+        return batch_.mark(group.handle, sample.writer, sample.number);
     const SampleVerdict verdict =
         judge_sample(sample, sample.writer, group.meta.key, participant_.prefix());
     const Guid& source = verdict.meta.id.writer;

@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -16,12 +18,12 @@ constexpr Duration recent = std::chrono::minutes{1};
 }  // namespace
 
 AccessGate::AccessGate(Context& context, std::vector<IpAddress> own)
-    : context_(context), own_(std::move(own)) {
+    : context_(context), own_(std::move(own)), limit_{context.config.network.reach} {
     follow();
 }
 
 void AccessGate::follow() {
-    list_ = AccessList(access_of(context_.config, context_.domain), own_);
+    list_ = AccessList(access_of(context_.config, context_.domain), own_, limit_);
     // Who is refused from now on is told of anew, with the reason of now.
     refused_.clear();
 }
@@ -29,6 +31,25 @@ void AccessGate::follow() {
 void AccessGate::set_own_addresses(std::vector<IpAddress> own) {
     if (own == own_) return;
     own_ = std::move(own);
+    follow();
+}
+
+void AccessGate::set_subnets(std::vector<Network> subnets) {
+    if (subnets == limit_.subnets) return;
+    limit_.subnets = std::move(subnets);
+    follow();
+}
+
+void AccessGate::set_named(const std::vector<Locator>& peers,
+                           const std::vector<std::optional<Locator>>& servers) {
+    std::set<IpAddress> named;
+    for (const Locator& peer : peers)
+        named.insert(peer.ip());
+    for (const std::optional<Locator>& server : servers) {
+        if (server) named.insert(server->ip());
+    }
+    if (std::ranges::equal(named, limit_.named)) return;
+    limit_.named.assign(named.begin(), named.end());
     follow();
 }
 
@@ -58,6 +79,8 @@ void AccessGate::tell(IpAddress address,
 bool AccessGate::admits(const Locator& from, Now now) {
     if (!list_.refuses(from)) return true;
     const IpAddress address = from.ip();
+    // The nodes do not see that host either, so nothing needs attention.
+    if (list_.is_out_of_reach(address)) return false;
     if (!refused_.contains(address) && refused_.size() >= most_remembered) {
         std::erase_if(refused_,
                       [&](const auto& one) { return after(one.second.latest, recent) < now.mono; });

@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,6 +24,10 @@ class AccessGate {
     // The configuration, or the addresses, are others than before.
     void follow();
     void set_own_addresses(std::vector<IpAddress> own);
+    // For network.reach: the subnets of this host, and the configured peers and discovery servers.
+    void set_subnets(std::vector<Network> subnets);
+    void set_named(const std::vector<Locator>& peers,
+                   const std::vector<std::optional<Locator>>& servers);
     [[nodiscard]] const std::vector<IpAddress>& own_addresses() const { return own_; }
     [[nodiscard]] const AccessList& list() const { return list_; }
 
@@ -45,6 +50,7 @@ class AccessGate {
 
     Context& context_;
     std::vector<IpAddress> own_;
+    ReachLimit limit_;
     AccessList list_;
     std::map<IpAddress, Refused> refused_;
 };

@@ -1,7 +1,5 @@
 #include "service/peers/peer_services.hpp"
 
-#include "discovery/matching.hpp"
-
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -13,6 +11,9 @@ namespace {
 // Participants that come together are announced to other daemons together. Those have heard of them
 // long before Timing::peer_announcement is over.
 constexpr Duration acquaintances_delay = std::chrono::milliseconds{200};
+
+// How often the topics that this daemon claims are compared with those of unrelated ones.
+constexpr Duration review_interval = std::chrono::milliseconds{500};
 
 }  // namespace
 
@@ -31,7 +32,18 @@ bool is_service(const participant::Participant& participant,
 }
 
 ServiceRank PeerServices::own_rank() const {
-    return {context_.config.replay.priority, replay_.spdp().own().guid.prefix};
+    return {context_.config.replay.priority,
+            replay_.spdp().own().guid.prefix,
+            !own_.membership.others.empty()};
+}
+
+void PeerServices::follow_config() {
+    const ServiceAnnouncement before = own_;
+    own_.priority = context_.config.replay.priority;
+    own_.membership = membership_of(context_.config, own_.host);
+    if (own_ == before) return;
+    announcement_due_ = true;
+    review_due_ = MonoTime::min();
 }
 
 bool PeerServices::outranks_us(const Peer& peer) const {
@@ -64,15 +76,16 @@ discovery::Properties PeerServices::properties() const {
     return to_properties(own);
 }
 
-void PeerServices::restore(store::RecordKind kind, ByteView key) {
-    const auto told = standpoint_of_key(key);
-    if (kind != store::RecordKind::identity || !told) return;
+void PeerServices::restore(const store::Record& record) {
+    deferrals_.restore(record);
+    const auto told = standpoint_of_key(record.key);
+    if (record.kind != store::RecordKind::identity || !told) return;
     (told->first == Standpoint::takes ? taken_ : restored_).insert(told->second);
 }
 
 void PeerServices::start(Now now) {
     has_changed_ = true;
-    started_ = now.mono;
+    started_ = review_due_ = now.mono;
     for (const auto& [prefix, remote] : replay_.spdp().participants())
         on_participant(remote.data, now);
     // A daemon that is not remembered as a participant was lost without a goodbye.
@@ -140,7 +153,7 @@ void PeerServices::on_participant(const discovery::ParticipantData& data, Now no
     // One that comes back is met anew.
     if (known == peers_.end() || !known->second.alive) {
         const auto lost = peers_.extract(prefix);
-        if (!make_room({said->priority, prefix})) return;
+        if (!make_room({said->priority, prefix, !said->membership.others.empty()})) return;
         known = peers_.try_emplace(prefix).first;
         on_acquaintance(now);
         known->second.prefix = prefix;
@@ -181,6 +194,8 @@ void PeerServices::note(Peer& peer, const ServiceAnnouncement& said, Now now) {
         peer.yields_seen.try_emplace(to, seen);
     const bool first_heard = !was_confirmed && peer.confirmed;
     const bool is_news = first_heard || peer.said.priority != said.priority;
+    if (first_heard || said.keeps != peer.said.keeps || said.membership != peer.said.membership)
+        review_due_ = MonoTime::min();
     peer.said = said;
     peer.is_local = replay_.spdp().location_of(peer.prefix).is_local;
     // Nothing is decided yet: what was there before us goes first, from the start.
@@ -286,7 +301,43 @@ MonoTime PeerServices::yield_at(const Peer& peer) const {
     return after(after(*peer.outranks_since, window()), window());
 }
 
+bool PeerServices::review_claims(Now now) {
+    // A visitor must hear of a new topic before it has recorded anything.
+    const bool has_new_groups =
+        std::exchange(reviewed_groups_, context_.groups.size()) < context_.groups.size();
+    if (has_new_groups && review_due_ != MonoTime::max())
+        review_due_ = std::min(review_due_, after(reviewed_, Timing::peer_discovery));
+    if (now.mono < review_due_ || started_ == MonoTime::max()) return false;
+    reviewed_ = now.mono;
+    bool has_unrelated = false;
+    for (auto& [prefix, peer] : peers_) {
+        if (!peer.alive) continue;
+        const ServiceAnnouncement& said = peer.said;
+        if (!is_unrelated(peer)) {
+            deferrals_.end_all(said.membership.name);
+            continue;
+        }
+        has_unrelated = true;
+        if (!peer.confirmed) continue;
+        deferrals_.on_claims({said.membership.name, peer.is_local},
+                             std::exchange(peer.claims_seen, said.keeps),
+                             said.keeps,
+                             now.mono);
+        // A daemon that has just started may still be opening its groups.
+        if (peer.heard >= after(std::max(peer.since, peer.confirmed_at), Timing::peer_silence))
+            deferrals_.end_unkept(said.membership.name, said.keeps);
+    }
+    const auto before = std::pair(own_.keeps, own_.defers);
+    if (has_unrelated || !deferrals_.empty()) deferrals_.review(own_, now.mono);
+    if (!has_unrelated) own_.keeps = own_.defers = {};
+    announcement_due_ = announcement_due_ || before != std::pair(own_.keeps, own_.defers);
+    review_due_ =
+        has_unrelated || !deferrals_.empty() ? after(now.mono, review_interval) : MonoTime::max();
+    return has_unrelated;
+}
+
 bool PeerServices::tick(Now now) {
+    if (review_claims(now)) has_changed_ = true;
     for (auto& [prefix, peer] : peers_) {
         if (!peer.alive) continue;
         listen(peer, now);
@@ -307,96 +358,10 @@ bool PeerServices::tick(Now now) {
 }
 
 MonoTime PeerServices::next_deadline() const {
-    MonoTime due = acquaintances_due_;
+    MonoTime due = std::min(acquaintances_due_, review_due_);
     for (const auto& [prefix, peer] : peers_)
         due = std::min(due, yield_at(peer));
     return due;
-}
-
-// --- one reader ---
-
-MonoTime PeerServices::acquainted_at() const {
-    if (started_ == MonoTime::max()) return MonoTime::max();
-    // Those that were there before are waited for a little longer.
-    const bool misses_any = std::ranges::any_of(
-        peers_, [](const auto& entry) { return entry.second.alive && !entry.second.confirmed; });
-    return after(
-        started_,
-        misses_any ? std::max(window(), Timing::peer_rediscovery) : Timing::peer_discovery);
-}
-
-bool PeerServices::matches(const Peer& peer, const discovery::EndpointData& reader) const {
-    const auto writers = peer.writers.find(reader.topic);
-    if (writers == peer.writers.end()) return false;
-    return std::ranges::any_of(writers->second, [&](const Guid& guid) {
-        const discovery::EndpointData* writer = replay_.sedp().find_writer(guid);
-        if (writer == nullptr) return false;
-        return discovery::match(*writer, reader) == discovery::MismatchReason::none ||
-               discovery::may_match(*writer, reader);
-    });
-}
-
-Precedence PeerServices::judge(const ServedGroup& group,
-                               const discovery::EndpointData& reader,
-                               MonoTime appeared,
-                               const GuidPrefix& left_to,
-                               const std::function<bool(const GuidPrefix&)>& is_unreachable,
-                               MonoTime now) const {
-    // No daemon on another host has these samples, or may send any to this reader.
-    const discovery::Location location = replay_.spdp().location_of(reader.guid.prefix);
-    const bool is_local_matter = !group.policy.is_shared_with_daemons ||
-                                 group.policy.is_for_local_readers() ||
-                                 group.meta.key.stays_on_host || location.is_confined;
-    PrecedenceQuestion question;
-    question.own = own_rank();
-    question.appeared = appeared;
-    question.left_to = left_to;
-    question.is_taken = taken_.contains(reader.guid.prefix);
-    question.window = window();
-    question.acquainted_at = acquainted_at();
-    // A missing daemon may be back, and have served the reader. One that an earlier run lost may
-    // be gone for good, so it does not delay this host's readers.
-    if (is_any_missing(!location.is_local) && !is_local_matter)
-        question.acquainted_at =
-            std::max(question.acquainted_at, after(appeared, Timing::peer_rediscovery));
-    if (const auto contested = contested_.find(reader.guid.prefix);
-        contested != contested_.end() && !is_local_matter)
-        question.acquainted_at = std::max(question.acquainted_at, contested->second);
-    std::vector<PeerClaim> claims;
-    claims.reserve(peers_.size());
-    for (const auto& [prefix, peer] : peers_) {
-        if (is_local_matter && !peer.is_local) continue;
-        PeerClaim& claim = claims.emplace_back();
-        claim.rank = peer.rank();
-        claim.alive = peer.alive;
-        claim.confirmed = peer.confirmed;
-        claim.heard = peer.heard;
-        claim.matches = matches(peer, reader);
-        claim.knows = !peer.said.knows || peer.said.knows->contains(reader.guid.prefix);
-        claim.decided_by = after(std::max(appeared, peer.turn_since),
-                                 std::max(window(), Timing::peer_announcement));
-        claim.takes = peer.said.takes.contains(reader.guid.prefix);
-        if (const discovery::RemoteParticipant* remote = replay_.spdp().find(prefix);
-            remote != nullptr && !peer.is_local) {
-            claim.is_farther = location.is_local;
-            claim.is_nearer =
-                !location.is_local &&
-                discovery::have_same_host(replay_.spdp().location_of(prefix), location);
-            claim.is_silent = !remote->confirmed || remote->heard <= appeared;
-            claim.is_unreachable = is_unreachable(prefix);
-        }
-        // One that was out of reach at the start repeats its writers only periodically.
-        const bool is_late = peer.writers.empty() && peer.yielded_since == MonoTime::min() &&
-                             peer.confirmed_at > after(started_, Timing::peer_rediscovery);
-        const Duration announces = is_late ? Timing::periodic_repair : Timing::peer_announcement;
-        // Of a topic that is new here, its writer may be on the way.
-        claim.settled_at =
-            std::max(after(peer.confirmed_at, announces), after(group.opened, window()));
-        claim.yielded_since = peer.yielded_since;
-        claim.yields_to = peer.yields_seen;
-    }
-    question.peers = claims;
-    return judge_precedence(question, now);
 }
 
 void PeerServices::take(const GuidPrefix& participant) {
@@ -411,8 +376,9 @@ void PeerServices::take(const GuidPrefix& participant) {
 
 std::string PeerServices::owner_of(const std::string& topic) const {
     for (const auto& [prefix, peer] : peers_) {
-        if (peer.alive && peer.yielded_since && peer.writers.contains(topic))
-            return describe(prefix);
+        const bool is_yielded_to =
+            peer.yielded_since && peer.writers.contains(topic) && !peer.said.defers.contains(topic);
+        if (peer.alive && (is_yielded_to || defers_to(peer, topic))) return describe(prefix);
     }
     return {};
 }

@@ -7,6 +7,7 @@
 #include "participant/participant.hpp"
 #include "service/core/context.hpp"
 #include "service/core/identity.hpp"
+#include "service/peers/deferrals.hpp"
 #include "service/peers/precedence.hpp"
 
 #include <functional>
@@ -28,12 +29,15 @@ class PeerServices {
   public:
     // Others are met, and judged, by their replay participants, as the own replay one knows them.
     // `own`: as the replay participant was announced first.
-    PeerServices(Context& context, participant::Participant& replay, ServiceAnnouncement own)
-        : context_(context), replay_(replay), own_(std::move(own)) {}
+    PeerServices(Context& context,
+                 participant::Participant& replay,
+                 const SourceTable& sources,
+                 ServiceAnnouncement own)
+        : context_(context), replay_(replay), own_(std::move(own)), deferrals_(context, sources) {}
 
     // An earlier run yielded to a daemon, or took a participant: if that is among the remembered
     // peers, so does this one. Ignores records of other kinds.
-    void restore(store::RecordKind kind, ByteView key);
+    void restore(const store::Record& record);
     // Remembered peers are known; the network is about to hear of us.
     void start(Now now);
 
@@ -44,11 +48,10 @@ class PeerServices {
     void on_writer_found(const discovery::EndpointData& writer);
     void on_writer_lost(const Guid& writer);
 
-    // The own priority is another one now; the next tick() announces it.
-    void set_priority(std::uint64_t priority) {
-        announcement_due_ = announcement_due_ || priority != own_.priority;
-        own_.priority = priority;
-    }
+    // The priority or the members may have changed; the next tick() announces them.
+    void follow_config();
+    [[nodiscard]] Deferrals& deferrals() { return deferrals_; }
+    [[nodiscard]] const Deferrals& deferrals() const { return deferrals_; }
 
     // Looks who was heard, and yields where it is time; announces it. True: judge() may answer
     // otherwise than before the last call.
@@ -63,6 +66,14 @@ class PeerServices {
                                    const GuidPrefix& left_to,
                                    const std::function<bool(const GuidPrefix&)>& is_unreachable,
                                    MonoTime now) const;
+    // Whether unrelated daemons keep this one from answering the reader's question.
+    struct Objection {
+        bool is_lasting{false};             // until the daemons or their claims change
+        MonoTime until{MonoTime::min()};    // a daemon that was just met may still claim the topic
+        std::vector<GuidPrefix> daemons{};  // these go first, as long as they can be reached
+    };
+    [[nodiscard]] Objection objection_to(const discovery::EndpointData& reader,
+                                         const Location& location);
     // It is this daemon's to serve, since no better one knows it.
     void take(const GuidPrefix& participant);
     // The daemon to which this one leaves late readers of the topic; empty: none.
@@ -92,10 +103,35 @@ class PeerServices {
         std::optional<MonoTime> yielded_since;
         // When it was last heard before a participant was taken. It may not have learnt of that.
         std::optional<MonoTime> heard_before_take;
+        Marks claims_seen;  // by Deferrals, since it was met
         std::map<GuidPrefix, MonoTime> yields_seen;
         std::map<std::string, std::set<Guid>> writers;  // by topic
-        [[nodiscard]] ServiceRank rank() const { return {said.priority, prefix}; }
+        [[nodiscard]] ServiceRank rank() const {
+            return {said.priority, prefix, !said.membership.others.empty()};
+        }
     };
+    // Which of two daemons goes first for one reader, whatever they have yielded.
+    enum class Lead : std::uint8_t {
+        by_rank,
+        theirs,
+        ours
+    };
+    [[nodiscard]] Lead lead_of(const Peer& peer,
+                               const std::string& topic,
+                               const Location& reader) const;
+    // Whether that daemon, or a member of its set, is on the reader's host.
+    [[nodiscard]] bool is_set_near(const Membership& set, const Location& reader) const;
+    [[nodiscard]] bool is_unrelated(const Peer& peer) const {
+        return !own_.membership.includes(peer.said.membership);
+    }
+    // Whether this daemon defers the topic to the peer, or to a member of its set.
+    [[nodiscard]] bool defers_to(const Peer& peer, const std::string& topic) const;
+    [[nodiscard]] PeerClaim claim_of(const Peer& peer,
+                                     const ServedGroup& group,
+                                     const discovery::EndpointData& reader,
+                                     MonoTime appeared) const;
+    // Returns whether a deferral may have changed.
+    bool review_claims(Now now);
     [[nodiscard]] ServiceRank own_rank() const;
     // Of the replay participant, with whom it yields to.
     [[nodiscard]] discovery::Properties properties() const;
@@ -123,6 +159,10 @@ class PeerServices {
     Context& context_;
     participant::Participant& replay_;
     ServiceAnnouncement own_;
+    Deferrals deferrals_;
+    MonoTime review_due_{MonoTime::max()};
+    MonoTime reviewed_{MonoTime::min()};
+    std::size_t reviewed_groups_{0};    // their number at the last tick
     std::map<GuidPrefix, Peer> peers_;  // by replay participant
     std::set<GuidPrefix> restored_;
     std::set<GuidPrefix> taken_;  // participants

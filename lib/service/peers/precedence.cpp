@@ -1,5 +1,6 @@
 #include "service/peers/precedence.hpp"
 
+#include "base/byte_strings.hpp"
 #include "base/crc32c.hpp"
 #include "service/core/timing.hpp"
 
@@ -21,6 +22,10 @@ constexpr std::string_view protocol_key = "durabilityd.protocol";
 constexpr std::string_view yields_key = "durabilityd.yields_to";
 constexpr std::string_view knows_key = "durabilityd.knows";
 constexpr std::string_view takes_key = "durabilityd.takes";
+constexpr std::string_view name_key = "durabilityd.name";
+constexpr std::string_view member_key = "durabilityd.member";
+constexpr std::string_view keeps_key = "durabilityd.keeps";
+constexpr std::string_view defers_key = "durabilityd.defers";
 constexpr std::uint64_t greatest_priority = 1'000'000;
 constexpr std::size_t longest_host = 255;
 
@@ -75,26 +80,42 @@ Precedence theirs(const PeerClaim& peer) {
 constexpr std::size_t digits_of_mark = 8;
 constexpr std::size_t marks_in_text = 120;  // 1,024 octets are read
 
-void append(discovery::Properties& properties,
-            std::string_view key,
-            const ParticipantMarks& marks) {
+void append(discovery::Properties& properties, std::string_view key, const Marks& marks) {
     for (std::string& text : marks.to_texts())
         properties.emplace_back(key, std::move(text));
 }
 
+// The properties that concern other participants, daemons or topics.
+void read_relation(std::string_view name, const std::string& value, ServiceAnnouncement& result) {
+    if (name == yields_key) {
+        result.yields_to = parse_prefixes(value);
+    } else if (name == knows_key) {
+        if (!result.knows) result.knows.emplace();
+        result.knows->add_text(value);
+    } else if (name == takes_key) {
+        result.takes.add_text(value);
+    } else if (name == keeps_key) {
+        result.keeps.add_text(value);
+    } else if (name == defers_key) {
+        result.defers.add_text(value);
+    } else if (name == name_key) {
+        result.membership.name = value.substr(0, longest_host);
+    } else if (name == member_key && result.membership.others.size() < most_set_members) {
+        result.membership.others.insert(value.substr(0, longest_host));
+    }
+}
+
 }  // namespace
 
-bool ParticipantMarks::add(const GuidPrefix& participant) {
-    if (marks_.size() >= most) return false;
-    marks_.insert(crc32c(participant.octets));
-    return true;
+std::uint32_t Marks::of(const GuidPrefix& participant) {
+    return crc32c(participant.octets);
 }
 
-bool ParticipantMarks::contains(const GuidPrefix& participant) const {
-    return marks_.contains(crc32c(participant.octets));
+std::uint32_t Marks::of(std::string_view topic) {
+    return crc32c(bytes_of(topic));
 }
 
-std::vector<std::string> ParticipantMarks::to_texts() const {
+std::vector<std::string> Marks::to_texts() const {
     std::vector<std::string> result(1);
     for (const std::uint32_t mark : marks_) {
         if (result.back().size() >= marks_in_text * digits_of_mark) result.emplace_back();
@@ -103,7 +124,7 @@ std::vector<std::string> ParticipantMarks::to_texts() const {
     return result;
 }
 
-void ParticipantMarks::add_text(std::string_view text) {
+void Marks::add_text(std::string_view text) {
     for (; text.size() >= digits_of_mark && marks_.size() < most;
          text.remove_prefix(digits_of_mark)) {
         std::uint32_t mark = 0;
@@ -127,7 +148,13 @@ discovery::Properties to_properties(const ServiceAnnouncement& announcement) {
         yields += (yields.empty() ? "" : " ") + to_string(prefix);
     if (!yields.empty()) result.emplace_back(yields_key, std::move(yields));
     if (announcement.knows) append(result, knows_key, *announcement.knows);
-    if (announcement.takes != ParticipantMarks{}) append(result, takes_key, announcement.takes);
+    if (announcement.takes != Marks{}) append(result, takes_key, announcement.takes);
+    if (!announcement.membership.name.empty())
+        result.emplace_back(name_key, announcement.membership.name);
+    for (const std::string& member : announcement.membership.others)
+        result.emplace_back(member_key, member);
+    if (announcement.keeps != Marks{}) append(result, keeps_key, announcement.keeps);
+    if (announcement.defers != Marks{}) append(result, defers_key, announcement.defers);
     return result;
 }
 
@@ -148,13 +175,8 @@ std::optional<ServiceAnnouncement> service_announcement(
             result.protocol = parse_number(value);
         } else if (name == host_key) {
             result.host = value.substr(0, longest_host);
-        } else if (name == yields_key) {
-            result.yields_to = parse_prefixes(value);
-        } else if (name == knows_key) {
-            if (!result.knows) result.knows.emplace();
-            result.knows->add_text(value);
-        } else if (name == takes_key) {
-            result.takes.add_text(value);
+        } else {
+            read_relation(name, value, result);
         }
     }
     if (!has_role) return std::nullopt;
@@ -162,7 +184,8 @@ std::optional<ServiceAnnouncement> service_announcement(
 }
 
 bool outranks(const ServiceRank& one, const ServiceRank& other) {
-    return std::tie(other.priority, one.prefix) < std::tie(one.priority, other.prefix);
+    return std::tie(other.priority, other.has_members, one.prefix) <
+           std::tie(one.priority, one.has_members, other.prefix);
 }
 
 Precedence judge_precedence(const PrecedenceQuestion& question, MonoTime now) {

@@ -12,6 +12,7 @@
 #include "base/time.hpp"
 #include "discovery/participant_data.hpp"
 #include "model/guid.hpp"
+#include "model/member_names.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -25,18 +26,25 @@
 
 namespace durability::service {
 
-// Participants as a daemon names them to another one: few octets for each, by a hash.
-class ParticipantMarks {
+// Participants or topics as a daemon names them to another one: few octets for each, by a hash.
+class Marks {
   public:
     // What one announcement has room for; beyond, add() is false.
     static constexpr std::size_t most = 1'024;
 
-    bool add(const GuidPrefix& participant);
-    [[nodiscard]] bool contains(const GuidPrefix& participant) const;
+    [[nodiscard]] static std::uint32_t of(const GuidPrefix& participant);
+    [[nodiscard]] static std::uint32_t of(std::string_view topic);
+    bool add(const auto& named) {
+        if (marks_.size() >= most) return false;
+        marks_.insert(of(named));
+        return true;
+    }
+    [[nodiscard]] bool contains(const auto& named) const { return marks_.contains(of(named)); }
+    [[nodiscard]] const std::set<std::uint32_t>& all() const { return marks_; }
     // Texts of a length that every daemon reads, at least one; and back.
     [[nodiscard]] std::vector<std::string> to_texts() const;
     void add_text(std::string_view text);
-    friend bool operator==(const ParticipantMarks&, const ParticipantMarks&) = default;
+    friend bool operator==(const Marks&, const Marks&) = default;
 
   private:
     std::set<std::uint32_t> marks_;
@@ -58,12 +66,17 @@ struct ServiceAnnouncement {
     std::vector<GuidPrefix> yields_to;
     // Participants that it and they can talk to; nothing: it does not say, and counts as knowing
     // everybody.
-    std::optional<ParticipantMarks> knows{};
+    std::optional<Marks> knows{};
     // Participants whose late readers it serves although it yields: the better daemon did not know
     // them.
-    ParticipantMarks takes{};
+    Marks takes{};
     // From 1 on, the daemon answers the questions of applications and of other daemons.
     std::uint64_t protocol{0};
+    Membership membership{};
+    // For unrelated daemons: the topics that it claims, and those that it has groups of although
+    // another daemon had them first; see Deferrals.
+    Marks keeps{};
+    Marks defers{};
     friend bool operator==(const ServiceAnnouncement&, const ServiceAnnouncement&) = default;
 };
 // Notice is taken of so many others, those that go first: beyond, readers may be served twice.
@@ -77,8 +90,9 @@ inline constexpr std::size_t max_peer_services = 8;
 struct ServiceRank {
     std::uint64_t priority{0};
     GuidPrefix prefix;  // of the replay participant
+    bool has_members{false};
 };
-// The higher priority, then the lower GUID.
+// The higher priority, then a member of a set, then the lower GUID.
 [[nodiscard]] bool outranks(const ServiceRank& one, const ServiceRank& other);
 
 // Another daemon, as far as one reader is concerned. Times are those of the daemon that asks;

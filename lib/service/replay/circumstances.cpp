@@ -187,7 +187,7 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
     // Every round waits for the reader. Another daemon orders values itself, and delays its
     // acknowledgements until it has them.
     Circumstances result = reader_readiness(scope, needs_writer(scope, may_be_outdated));
-    if (reader.only_on_request) return result;
+    if (reader.is_daemon()) return result;
 
     // An application's round waits for the writers that the daemon knows.
     result.answers_until =

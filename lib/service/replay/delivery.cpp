@@ -341,7 +341,6 @@ void Delivery::update_reader(const LateReader& announced, MonoTime now) {
             }
         }
     }
-    reader.only_on_request = announced.only_on_request;
     // A daemon that restarts within its lease has missed at most the samples of that time.
     if (announced.is_daemon() && reader.wants_history() &&
         std::exchange(reader.daemon_run, announced.daemon_run) != announced.daemon_run)

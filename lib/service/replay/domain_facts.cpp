@@ -62,6 +62,7 @@ bool matches_only_fastdds(const ServedGroup& group, const discovery::EndpointDat
 
 // The writer of a copy may have been on any host that the sender could reach.
 bool is_foreign(const ServedGroup& group, const Publisher& publisher, const LateReader& reader) {
+    if (publisher.is_stranger && !publisher.is_live()) return true;
     // A put counts as a publisher on this host, with every transport and discovery server.
     if (publisher.origin == Publisher::Origin::put || publisher.is_imported)
         return !put_reaches(publisher, reader.location);
@@ -272,10 +273,8 @@ LateReader DomainFacts::describe(const ServedGroup& group,
     late.data = reader;
     late.location = discovery::location_of(spdp, reader);
     if (const auto daemon = service_of(from_.replay, prefix);
-        daemon && daemon->role == ServiceRole::ingest) {
+        daemon && daemon->role == ServiceRole::ingest)
         late.daemon_run = daemon->run;
-        late.only_on_request = daemon->protocol > 0;
-    }
     // A best-effort reader never says that it matches.
     late.types_may_differ = reader.qos.reliability == ReliabilityKind::reliable &&
                             discovery::may_match(group.replay, reader);

@@ -219,7 +219,7 @@ void add_windows(const ReaderScope& scope, RoundInput& input) {
 void add_request(const ReaderScope& scope, RoundInput& input) {
     const LateReader& reader = scope.reader;
     input.is_requested = reader.has_request(RequestProgress::Phase::in_round) && !input.is_cover;
-    if (!input.is_requested && !reader.only_on_request) return;
+    if (!input.is_requested && !reader.is_daemon()) return;
     input.reader.missing = {};
     input.reader.released.clear();
     input.reader.doubts.lacks.clear();

@@ -59,7 +59,6 @@ struct LateReader {
     discovery::EndpointData data;
     discovery::Location location;
     std::optional<std::uint64_t> daemon_run;  // set for the ingest reader of another daemon
-    bool only_on_request{false};              // that daemon fetches what it lacks
     std::optional<RequestProgress> asked;     // the last request for the whole history
     Entry entry{Entry::late};
     MonoTime appeared{};

@@ -115,8 +115,7 @@ std::set<DeliveryKey> deliveries_reached(const DeliveryTable& table,
 bool is_disposed_value(const store::ReadSample& sample,
                        const LateReader& reader,
                        const ServedGroup& group) {
-    if (!sample.disposed_by || !sample.retained || reader.is_daemon() || is_history(group) ||
-        sample.meta.coherent_set)
+    if (!sample.disposed_by || !sample.retained || is_history(group) || sample.meta.coherent_set)
         return false;
     const WriterState& disposer = reader.round.writer(*sample.disposed_by);
     return !disposer.is_foreign && !disposer.is_withheld;
@@ -334,8 +333,9 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
                 listed_of(sample, store::instance_number(group.meta.key.keyed, sample.meta.key))))
             sample.meta.lifecycle = Lifecycle::dispose;
         // Fast DDS cannot take a value together with its dispose, so it gets only the dispose.
+        // A member gets both in one sample, because it may have expired the dispose already.
         const bool is_hidden = is_disposed_value(sample, reader, group);
-        if (is_hidden && reader.data.vendor != vendor::eclipse) {
+        if (is_hidden && reader.data.vendor != vendor::eclipse && !reader.is_daemon()) {
             samples.emplace_back().arrival = sample.arrival;
             samples.back().available = false;
             ++hidden;

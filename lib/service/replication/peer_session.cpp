@@ -91,7 +91,29 @@ void PeerSession::on_message(SyncMessage message, MonoTime now) {
     }
     // The goodbyes of later exits reach this daemon too, behind the writers' last samples.
     if (!received_) missed_exits_ = message.exits;
+    if (!received_ || received_->clock_ns != message.clock_ns) clock_read_ = now;
+    if (const auto* const first = orders_.first_for(name_);
+        first != nullptr && first->order.id == message.carried_out) {
+        // The copies that came meanwhile were dropped, so the peer must send everything again.
+        fetch(first->order.topic, MonoTime::min());
+        orders_.confirm(name_, message.carried_out);
+    }
     received_ = std::move(message);
+}
+
+void PeerSession::start_fetches(Now now) {
+    for (auto at = queue_.begin();
+         at != queue_.end() && fetches_.size() < SyncMessage::most_requests;) {
+        const auto& [topic, due] = *at;
+        if (orders_.concerns(name_, topic)) {
+            ++at;
+            continue;
+        }
+        const auto [fetch, is_new] =
+            fetches_.try_emplace(topic, parts_, peer_, topic, due, now.mono);
+        if (is_new) std::ignore = fetch->second.step(now);  // it only makes its first request
+        at = is_new ? queue_.erase(at) : std::next(at);
+    }
 }
 
 bool PeerSession::step_fetches(Now now) {
@@ -103,6 +125,11 @@ bool PeerSession::step_fetches(Now now) {
     bool has_ended = false;
     for (auto at = fetches_.begin(); at != fetches_.end();) {
         auto& [topic, fetch] = *at++;
+        if (orders_.concerns(name_, topic)) {
+            this->fetch(topic, fetch.due());
+            fetches_.erase(std::prev(at));
+            continue;
+        }
         if (!fetch.step(now)) continue;
         has_ended = true;
         partial_.erase(topic);
@@ -119,25 +146,18 @@ bool PeerSession::step_fetches(Now now) {
         return now.mono >= writers.timeout ||
                count_live_writers(parts_, topic, peer_).recorded >= writers.count;
     });
-    for (auto at = queue_.begin();
-         at != queue_.end() && fetches_.size() < SyncMessage::most_requests;) {
-        const auto& [topic, due] = *at;
-        const auto [fetch, is_new] =
-            fetches_.try_emplace(topic, parts_, peer_, topic, due, now.mono);
-        if (is_new) std::ignore = fetch->second.step(now);  // it only makes its first request
-        at = is_new ? queue_.erase(at) : std::next(at);
-    }
+    start_fetches(now);
     return has_ended;
 }
 
 // The oldest requests that fit one message.
-std::vector<SyncRequest> PeerSession::open_requests() const {
+std::vector<SyncRequest> PeerSession::open_requests(std::size_t used_bytes) const {
     std::map<std::uint64_t, const SyncRequest*> by_age;
     for (const auto& [topic, fetch] : fetches_) {
         if (const SyncRequest* const request = fetch.request()) by_age[request->ticket] = request;
     }
     std::vector<SyncRequest> requests;
-    std::size_t bytes = 0;
+    std::size_t bytes = used_bytes;
     for (const auto& [ticket, request] : by_age) {
         bytes += encoded_size(*request);
         if (bytes <= SyncMessage::most_request_bytes) requests.push_back(*request);
@@ -166,9 +186,45 @@ std::vector<SyncReply> PeerSession::serve_requests(MonoTime now) {
     return replies;
 }
 
-bool PeerSession::step(const SyncMessage& own, Now now) {
+void PeerSession::step_order(const std::set<std::string>& others, Now now) {
+    if (!received_ || !received_->order || received_->order->id == carried_out_) return;
+    const Order& order = *received_->order;
+    if (!order_run_ || order_run_->id() != order.id) {
+        constexpr Duration long_ago = std::chrono::years{150};
+        const MonoTime given =
+            std::clamp(MonoTime{Duration{order.time_ns}}, now.mono - long_ago, now.mono);
+        // The members that still lack the order must not send the samples back to this one.
+        Order passed = order;
+        std::erase_if(passed.pending, [&](const auto& name) { return !others.contains(name); });
+        orders_.add(std::move(passed), given, now);
+        order_run_.emplace(parts_, order, given);
+    }
+    if (!order_run_->step(now)) return;
+    carried_out_ = order.id;
+    order_run_.reset();
+}
+
+void PeerSession::add_orders(SyncMessage& message) const {
+    message.clock_ns = began_.time_since_epoch().count();
+    message.carried_out = carried_out_;
+    message.orders = orders_.count_for(name_);
+    const OrderBook::Entry* const first = orders_.first_for(name_);
+    if (first == nullptr || !received_) return;
+    // The peer's clock had that reading before it arrived here, so the time is never too late. Two
+    // clocks drift apart by less than one part in 5,000.
+    const Duration since = first->given - clock_read_;
+    const Duration drift = std::chrono::abs(since) / 5'000;
+    message.order = first->order;
+    message.order->time_ns =
+        static_cast<std::int64_t>(static_cast<std::uint64_t>(received_->clock_ns) +
+                                  static_cast<std::uint64_t>((since - drift).count()));
+}
+
+bool PeerSession::step(const SyncMessage& own, const std::set<std::string>& others, Now now) {
+    const bool had_orders = has_orders();
     watch_silence();
     read_message(own.run, now);
+    step_order(others, now);
     // A delayed announcement can bring the writer back, and its claims would outrank a standby.
     for (const Guid& writer : missed_exits_)
         parts_.ingest_side.remove_exited_writer(writer);
@@ -185,8 +241,9 @@ bool PeerSession::step(const SyncMessage& own, Now now) {
                         .receiver_run = run_,
                         .last_announcement = own.last_announcement,
                         .last_change = own.last_change,
-                        .requests = open_requests(),
                         .replies = serve_requests(now.mono)};
+    add_orders(message);
+    message.requests = open_requests(message.order ? encode(*message.order).size() : 0);
     if (received_ && !is_busy() && partial_.empty())
         message.caught_up_with = received_->last_change;
     if (message != sent_) {
@@ -195,7 +252,7 @@ bool PeerSession::step(const SyncMessage& own, Now now) {
         message.exits = own.exits;
         parts_.replay_side.send_message(peer_, encode(message), now.mono);
     }
-    return has_ended || lists;
+    return has_ended || lists || (had_orders && !has_orders());
 }
 
 bool PeerSession::is_reachable() const {
@@ -211,9 +268,12 @@ MonoTime PeerSession::due_since(const std::string& topic) const {
 }
 
 bool PeerSession::is_fetching(const std::string& topic, MonoTime time) const {
+    // A member that returns serves nothing that was purged meanwhile.
+    if (has_orders() && !is_listing_overdue_ && is_reachable()) return true;
     const MonoTime due = due_since(topic);
     if (due == MonoTime::max() || due > time || !is_reachable()) return false;
     if (!has_listed_) return !is_listing_overdue_;
+    if (orders_.concerns(name_, topic)) return false;
     if (const auto running = fetches_.find(topic); running != fetches_.end())
         return !running->second.is_stalled();
     return fetches_.size() < SyncMessage::most_requests ||
@@ -223,7 +283,7 @@ bool PeerSession::is_fetching(const std::string& topic, MonoTime time) const {
 // A daemon that has failed counts only if its samples were never fetched.
 bool PeerSession::may_have_more(const discovery::EndpointData& reader, MonoTime time) const {
     if (due_since(reader.topic) <= (is_reachable() ? time : MonoTime::min()) ||
-        partial_.contains(reader.topic))
+        partial_.contains(reader.topic) || has_orders())
         return true;
     const auto declined = declined_.find(reader.topic);
     return declined != declined_.end() && std::ranges::any_of(declined->second, [&](EntityId id) {
@@ -232,6 +292,21 @@ bool PeerSession::may_have_more(const discovery::EndpointData& reader, MonoTime 
                       (discovery::match(*writer, reader) == discovery::MismatchReason::none ||
                        discovery::may_match(*writer, reader));
            });
+}
+
+std::set<std::string> PeerSession::lacking_topics() const {
+    std::set<std::string> topics;
+    for (const auto& [topic, due] : queue_) {
+        if (due == MonoTime::min()) topics.insert(topic);
+    }
+    for (const auto& [topic, fetch] : fetches_) {
+        if (fetch.due() == MonoTime::min()) topics.insert(topic);
+    }
+    for (const auto& [topic, retry] : partial_)
+        topics.insert(topic);
+    for (const auto& [topic, writers] : declined_)
+        topics.insert(topic);
+    return topics;
 }
 
 std::vector<std::string> PeerSession::declined_topics() const {
@@ -245,7 +320,9 @@ std::vector<std::string> PeerSession::declined_topics() const {
 
 SyncState PeerSession::state(std::uint64_t own_last_change) const {
     if (!is_reachable()) return SyncState::unreachable;
-    if (!received_ || received_->caught_up_with != own_last_change) return SyncState::behind;
+    if (!received_ || received_->caught_up_with != own_last_change ||
+        orders_.first_for(name_) != nullptr)
+        return SyncState::behind;
     return is_busy() || !partial_.empty() ? SyncState::ahead : SyncState::caught_up;
 }
 

@@ -41,6 +41,14 @@ void sync_fields(Codec& codec, Value& v) {
         codec(v.caught_up_with, v.requests, v.replies);
         later_reply_fields(codec, v.replies);
         if (!codec.has_ended()) codec(v.exits);
+        if (!codec.has_ended()) codec(v.clock_ns, v.orders, v.order, v.carried_out);
+    } else if constexpr (std::same_as<Plain, Order>) {
+        codec(v.id, v.is_purge, v.topic, v.writer, v.instance, v.purges_pins, v.only_old_types);
+        codec(v.latched, v.sources, v.pending, v.time_ns);
+    } else if constexpr (std::same_as<Plain, store::LastSample>) {
+        codec(v.number, v.written.seconds, v.written.fraction);
+    } else if constexpr (std::same_as<Plain, SequenceNumber>) {
+        codec(v.value);
     } else if constexpr (std::same_as<Plain, GroupLoss>) {
         codec(v.writer.value, v.cause, v.samples, v.limit, v.gap, v.lifetime_ns);
     } else if constexpr (std::same_as<Plain, SyncRequest>) {
@@ -62,8 +70,6 @@ void sync_fields(Codec& codec, Value& v) {
     }
 }
 
-using RangesBySource = decltype(SourceNumbers::ranges);
-
 struct SyncEncoder {
     ByteWriter out;
 
@@ -75,11 +81,19 @@ struct SyncEncoder {
     void put(const Guid& guid) { out.bytes(to_octets(guid)); }
     void put(const std::string& text) { write_sized_text(out, text); }
     void put(const std::optional<std::uint64_t>& value) { out.varint(value ? *value + 1 : 0); }
-    void put(const RangesBySource& sources) {
-        out.varint(sources.size());
-        for (const auto& [source, ranges] : sources)
-            (*this)(source, ranges);
+    void put(const KeyHash& hash) { out.bytes(hash); }
+    template <class Value>
+    void put(const std::optional<Value>& value) {
+        put(value.has_value());
+        if (value) put(*value);
     }
+    template <class Value>
+    void put(const std::map<Guid, Value>& sources) {
+        out.varint(sources.size());
+        for (const auto& [source, value] : sources)
+            (*this)(source, value);
+    }
+    void put(const std::set<std::string>& names) { put(std::vector(names.begin(), names.end())); }
     template <class Value>
     void put(const std::vector<Value>& values) {
         out.varint(values.size());
@@ -114,9 +128,19 @@ struct SyncDecoder {
     void get(std::optional<std::uint64_t>& value) {
         if (const std::uint64_t stored = in.varint(); stored > 0) value = stored - 1;
     }
-    void get(RangesBySource& sources) {
+    void get(KeyHash& hash) { hash = in.octets<16>(); }
+    template <class Value>
+    void get(std::optional<Value>& value) {
+        if (in.u8() != 0) get(value.emplace());
+    }
+    template <class Value>
+    void get(std::map<Guid, Value>& sources) {
         for (std::uint64_t left = in.varint(); left > 0 && in.ok(); --left)
             get(sources[guid_from_octets(in.octets<16>())]);
+    }
+    void get(std::set<std::string>& names) {
+        for (std::uint64_t left = in.varint(); left > 0 && in.ok(); --left)
+            names.insert(read_sized_text(in));
     }
     template <class Value>
     void get(std::vector<Value>& values) {
@@ -148,6 +172,17 @@ Buffer encode(const SyncMessage& message) {
 
 std::size_t encoded_size(const SyncRequest& request) {
     return encode_sync(request).size();
+}
+
+Buffer encode(const Order& order) {
+    return encode_sync(order);
+}
+
+std::optional<Order> decode_order(ByteView bytes) {
+    SyncDecoder decoder{ByteReader(bytes)};
+    Order order;
+    decoder.get(order);
+    return decoder.in.ok() ? std::optional(std::move(order)) : std::nullopt;
 }
 
 std::optional<SyncMessage> decode_sync_message(ByteView bytes) {

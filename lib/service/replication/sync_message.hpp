@@ -6,6 +6,7 @@
 #include "model/qos.hpp"
 #include "model/source_numbers.hpp"
 #include "service/ingest/loss.hpp"
+#include "service/replication/order.hpp"
 
 #include <optional>
 #include <string>
@@ -91,8 +92,8 @@ struct SyncMessage {
     static constexpr std::size_t most_requests = 16;
     static constexpr std::size_t most_exits = 32;
     // Bounds that keep the whole message below wire::StringLimits::octets.
-    static constexpr std::size_t most_request_bytes = 9'000;
-    static constexpr std::size_t most_change_bytes = 2'400;  // including the exits
+    static constexpr std::size_t most_request_bytes = 9'000;  // including the order
+    static constexpr std::size_t most_change_bytes = 2'400;   // including the exits
 
     std::uint64_t run{0};           // of the sender; see ServiceAnnouncement
     std::uint64_t receiver_run{0};  // that the rest is about
@@ -107,11 +108,18 @@ struct SyncMessage {
     std::vector<SyncReply> replies{};
     // The last EXCLUSIVE writers whose goodbye the sender has received.
     std::vector<Guid> exits{};
+    std::int64_t clock_ns{0};  // the sender's monotonic clock when it began the session
+    // How many orders wait for the receiver, and the first one once the receiver's clock is known.
+    std::uint64_t orders{0};
+    std::optional<Order> order{};
+    std::uint64_t carried_out{0};  // the id of the receiver's last order that the sender has done
     friend bool operator==(const SyncMessage&, const SyncMessage&) = default;
 };
 
 [[nodiscard]] Buffer encode(const SyncMessage& message);
 [[nodiscard]] std::size_t encoded_size(const SyncRequest& request);
+[[nodiscard]] Buffer encode(const Order& order);
+[[nodiscard]] std::optional<Order> decode_order(ByteView bytes);
 // Nothing: the bytes are malformed. Bytes behind the known fields are left to later releases.
 [[nodiscard]] std::optional<SyncMessage> decode_sync_message(ByteView bytes);
 

@@ -13,6 +13,7 @@
 #include "service/ros/buffer_channels.hpp"
 #include "service/rules/crash_cover.hpp"
 #include "service/rules/observed_groups.hpp"
+#include "service/rules/rule_quota.hpp"
 #include "service/rules/sample_limit.hpp"
 #include "service/topics/stall_monitor.hpp"
 
@@ -132,10 +133,12 @@ void judge_state(const DomainView& domain, const ServedGroup& group, TopicStatus
     for (const auto& [guid, writer] : group.writers) {
         const std::string limit(domain.ingest.gate().exhausted_limit(guid));
         if (limit.empty()) continue;
-        return put_state(topic,
-                         TopicState::full,
-                         limit + " is reached: new samples cannot be stored",
-                         fmt::format("raise {}, or purge topics that you do not need", limit));
+        return put_state(
+            topic,
+            TopicState::full,
+            limit + " is reached: new samples cannot be stored",
+            (limit == store::quota_without_rule ? cure_of_quota(topic.topic) : "raise " + limit) +
+                ", or purge topics that you do not need");
     }
     // Once the writers have gone, the refusal lasts as long as its loss does.
     if (group.lacks_newest && (!group.writers.empty() || group.policy.is_cover() ||
@@ -504,7 +507,10 @@ DomainStatus domain_status(const DomainSnapshot& domain) {
         map.age = domain.now.wall - map.replaced;
     result.damaged_versions = store.damaged_versions;
     result.concerns = domain.ingest.concerns().all();
-    result.concerns.insert(result.concerns.end(), store.concerns.begin(), store.concerns.end());
+    for (const std::vector<DomainConcern>& more : {store.concerns,
+                                                   domain.replication.concerns(domain.now.mono),
+                                                   domain.services.deferrals().concerns()})
+        result.concerns.insert(result.concerns.end(), more.begin(), more.end());
     result.disk_space = store.disk_space;
     result.media = store.media;
     result.disk_bytes = store.disk_bytes;

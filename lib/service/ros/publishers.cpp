@@ -20,7 +20,8 @@ Publishers::Publishers(Context& context, bool is_first_of_boot)
       holds_(sources_),
       cover_ends_(groups_, sources_),
       imports_(context, sources_),
-      succession_(context, sources_, frames_, imports_) {}
+      strangers_(context, sources_),
+      succession_(context, sources_, frames_, imports_, strangers_) {}
 
 void Publishers::on_group_opened(ServedGroup& group, const store::OpenedGroup& stored) {
     imports_.on_group_opened(stored);

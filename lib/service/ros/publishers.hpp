@@ -7,6 +7,7 @@
 #include "service/ros/frame_table.hpp"
 #include "service/ros/holds.hpp"
 #include "service/ros/imports.hpp"
+#include "service/ros/strangers.hpp"
 #include "service/ros/succession.hpp"
 
 namespace durability::service {
@@ -37,6 +38,7 @@ class Publishers {
     [[nodiscard]] Holds& holds() { return holds_; }
     [[nodiscard]] CoverEnds& cover_ends() { return cover_ends_; }
     [[nodiscard]] Imports& imports() { return imports_; }
+    [[nodiscard]] Strangers& strangers() { return strangers_; }
     [[nodiscard]] Succession& succession() { return succession_; }
 
   private:
@@ -46,6 +48,7 @@ class Publishers {
     Holds holds_;
     CoverEnds cover_ends_;
     Imports imports_;
+    Strangers strangers_;
     Succession succession_;
 };
 

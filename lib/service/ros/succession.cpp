@@ -46,7 +46,10 @@ void Succession::settle(ServedGroup& group) {
     if (group.policy.is_cover() && keeps_one_value(group) && is_map(group.meta.key))
         settle_covered_map(group);
     if (!restart_replaces(group)) return;
-    if (is_kept_map(group)) settle_kept_map(group);
+    if (is_kept_map(group)) {
+        settle_strangers(group);
+        settle_kept_map(group);
+    }
     settle_nodes(group);
 }
 
@@ -70,15 +73,35 @@ void Succession::settle_covered_map(ServedGroup& group) {
     replace_maps(group, std::move(outdated), std::move(others));
 }
 
+void Succession::settle_strangers(ServedGroup& group) {
+    const std::set<Guid> rivals = map_sources(group);
+    strangers_.review(group, rivals);
+    std::vector<Guid> ended;
+    std::ranges::copy_if(group.authors, std::back_inserter(ended), [&](const Guid& source) {
+        const Publisher& publisher = sources_.of(source);
+        return publisher.is_stranger && !publisher.is_live() && !group.returning.contains(source);
+    });
+    // Each version has one map, so all the others count as its successors.
+    for (const Guid& source : ended) {
+        std::set<Guid> others = rivals;
+        others.erase(source);
+        context_.commands.emplace_back(store::SaveVersion{group.handle, source, others, true});
+        sources_.purge_replaced(group, source);
+    }
+}
+
 void Succession::settle_kept_map(ServedGroup& group) {
     const std::set<Guid> others = map_sources(group);
     std::vector<const PublisherLife*> rivals;
     for (const Guid& source : others) {
-        if (sources_.contains(source)) rivals.push_back(&sources_.life_of(source));
+        if (sources_.contains(source) && !sources_.of(source).is_stranger)
+            rivals.push_back(&sources_.life_of(source));
     }
     std::vector<Guid> replaced;
     for (const Guid& source : group.authors) {
-        if (!sources_.contains(source) || group.is_relayed(source)) continue;
+        if (!sources_.contains(source) || group.is_relayed(source) ||
+            sources_.of(source).is_stranger)
+            continue;
         const PublisherLife& life = sources_.life_of(source);
         if (must_prove_life(life, rivals)) sources_.probe(source);
         if (is_map_replaced(life, rivals) || is_succeeded(life, rivals, true))
@@ -102,7 +125,7 @@ void Succession::settle_nodes(ServedGroup& group) {
     std::vector<Guid> succeeded;
     std::vector<Guid> outdated;  // also by another node, whose samples are kept beside theirs
     for (const Guid& source : group.authors) {
-        if (!sources_.contains(source)) continue;
+        if (!sources_.contains(source) || sources_.of(source).is_stranger) continue;
         const PublisherLife& life = sources_.life_of(source);
         // Against a confined successor, is_succeeded() also needs the older values.
         const bool needs_all = changed.contains(&life) || !life.publisher.frames.empty() ||

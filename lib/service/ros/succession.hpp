@@ -6,6 +6,7 @@
 #include "service/core/source_table.hpp"
 #include "service/ros/frame_table.hpp"
 #include "service/ros/imports.hpp"
+#include "service/ros/strangers.hpp"
 
 #include <set>
 #include <string>
@@ -22,8 +23,16 @@ namespace durability::service {
 
 class Succession {
   public:
-    Succession(Context& context, SourceTable& sources, FrameTable& frames, const Imports& imports)
-        : context_(context), sources_(sources), frames_(frames), imports_(imports) {}
+    Succession(Context& context,
+               SourceTable& sources,
+               FrameTable& frames,
+               const Imports& imports,
+               Strangers& strangers)
+        : context_(context),
+          sources_(sources),
+          frames_(frames),
+          imports_(imports),
+          strangers_(strangers) {}
 
     // The next settle() compares the source with all publishers of the topic.
     void look_for_successor(const std::string& topic, const Guid& source);
@@ -35,6 +44,8 @@ class Succession {
   private:
     void settle_covered_map(ServedGroup& group);
     void settle_kept_map(ServedGroup& group);
+    // Makes a version of the map of each stranger that has ended, and purges it.
+    void settle_strangers(ServedGroup& group);
     void settle_nodes(ServedGroup& group);
     // Makes a version of each replaced map, and purges it. `others` has all sources of the map.
     void replace_maps(ServedGroup& group, std::vector<Guid> replaced, std::set<Guid> others);
@@ -51,6 +62,7 @@ class Succession {
     SourceTable& sources_;
     FrameTable& frames_;
     const Imports& imports_;
+    Strangers& strangers_;
 };
 
 }  // namespace durability::service

@@ -8,7 +8,8 @@ namespace durability::service {
 
 PendingPut::PendingPut(const store::BeginPut& put,
                        std::string put_origin,
-                       std::uint64_t largest_payload)
+                       std::uint64_t largest_payload,
+                       bool is_confined)
     : id(put.id),
       description(put.description),
       origin(std::move(put_origin)),
@@ -16,7 +17,8 @@ PendingPut::PendingPut(const store::BeginPut& put,
     for (const ContentWriter& writer : description.writers) {
         publishers.push_back({.origin = Publisher::Origin::put,
                               .end = Publisher::End::exit,
-                              .location = {.is_local = !writer.is_remote},
+                              .location = {.is_local = !writer.is_remote,
+                                           .has_only_loopback = is_confined && !writer.is_remote},
                               .node = writer.node,
                               .program = origin,
                               .vendor = writer.vendor});

@@ -13,8 +13,11 @@
 namespace durability::service {
 
 struct PendingPut {
-    // `largest_payload`: limits.sample_size.
-    PendingPut(const store::BeginPut& put, std::string put_origin, std::uint64_t largest_payload);
+    // `largest_payload`: limits.sample_size. `is_confined`: no other host gets the samples.
+    PendingPut(const store::BeginPut& put,
+               std::string put_origin,
+               std::uint64_t largest_payload,
+               bool is_confined = false);
     PendingPut(const PendingPut&) = delete;
     PendingPut& operator=(const PendingPut&) = delete;
     ~PendingPut() = default;

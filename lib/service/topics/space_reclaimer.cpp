@@ -37,6 +37,7 @@ void SpaceReclaimer::tick(Now now) {
 }
 
 bool SpaceReclaimer::purge_for(const ServedGroup& group, std::string_view limit) {
+    if (limit == store::quota_without_rule) return false;
     const bool counts_any_storage = limit == "limits.total_samples";
     std::vector<std::tuple<MonoTime, Guid, ServedGroup*>> withheld;
     for (const auto& [key, other] : context_.groups.all()) {

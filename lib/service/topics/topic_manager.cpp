@@ -8,6 +8,7 @@
 #include "service/rules/crash_cover.hpp"
 #include "service/rules/key_finders.hpp"
 #include "service/rules/observed_groups.hpp"
+#include "service/rules/rule_quota.hpp"
 
 #include <algorithm>
 #include <set>
@@ -256,7 +257,10 @@ std::vector<TopicEffect> TopicManager::reload(const Config& before, Now now) {
 
 // Before any group is opened under the new rules.
 void TopicManager::reconfigure_store(const Config& before) {
-    store::Reconfigure command{context_.config.limits, key_finders(context_.config), {}};
+    store::Reconfigure command{context_.config.limits,
+                               key_finders(context_.config),
+                               {},
+                               context_.peer_sync->has_members()};
     for (const auto& [key, group] : context_.groups.all()) {
         if (key_layout(before, key) == key_layout(context_.config, key)) continue;
         if (group->state == ServedGroup::State::open) types_.on_layout_changed(*group);
@@ -280,8 +284,10 @@ std::vector<TopicEffect::Kind> TopicManager::apply_rule(ServedGroup& group, cons
         storage = storage_of_stored(rule, group.meta);
     const bool moves = std::exchange(group.meta.storage, storage) != storage;
     if (moves) changes.push_back(storage == StorageKind::disk ? Kind::to_disk : Kind::to_memory);
-    const bool is_stored_otherwise =
-        flush_of(group.rule) != flush_of(rule) || versions_of(group.rule) != versions_of(rule);
+    const bool is_stored_otherwise = flush_of(group.rule) != flush_of(rule) ||
+                                     versions_of(group.rule) != versions_of(rule) ||
+                                     lacks_rule(group.rule, group.meta.key.durability) !=
+                                         lacks_rule(rule, group.meta.key.durability);
     set_rule(group, rule);
     const ResolvedContract wanted =
         resolve_group(group.rule, group.meta, context_.config.default_contract);

@@ -114,4 +114,8 @@ void AppendBatch::extend(AppendBatch later) {
     bytes_ += later.bytes_;
 }
 
+void raise_to(LastSample& last, const LastSample& other) {
+    last = {std::max(last.number, other.number), std::max(last.written, other.written)};
+}
+
 }  // namespace durability::store

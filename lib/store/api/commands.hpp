@@ -160,6 +160,7 @@ struct OpenGroup {
     // How many unpinned versions of the topic are kept. Empty: the setting stays as it is.
     std::optional<std::uint64_t> versions{};
     std::vector<SampleId> sought{};  // see OpenedGroup::found
+    bool lacks_rule{false};          // it shares the quota of such groups; see Quota
 };
 // The service needs the group no more (see EmptyGroups). When nothing has come to it meanwhile it
 // goes, and its folder with it; an OpenGroup behind this begins anew. Else the answer is GroupKept.
@@ -282,6 +283,22 @@ struct Sweep {
     MonoTime mono{};
     bool is_synchronized{true};  // a time service vouches for `now`
 };
+// By source, the greatest number and source timestamp of some samples.
+struct LastSample {
+    SequenceNumber number{};
+    Timestamp written{};
+    friend bool operator==(const LastSample&, const LastSample&) = default;
+};
+using LastSamples = std::map<Guid, LastSample>;
+void raise_to(LastSample& last, const LastSample& other);
+// Limits a purge that another daemon has passed on to the samples that existed when it was made.
+struct PurgeBound {
+    // Those that were received before this time, and up to this arrival.
+    WallTime received_before{};
+    Arrival through{0};
+    LastSamples removed{};          // and those that the other daemon has removed
+    bool only_their_groups{false};  // a group without a source of `removed` is left alone
+};
 // On an operator's word: takes samples out of what is retained, of one writer, of one instance, of
 // both at once (only samples that are of both), or all. Their numbers stay known, so writers that
 // live are not asked for them again. Answered when a power cut cannot bring them back any more.
@@ -293,6 +310,12 @@ struct PurgeSamples {
     // What publishers that are there hold themselves stays: by source, from that number on.
     std::map<Guid, SequenceNumber> latched{};
     bool dry_run{false};  // nothing is taken out
+    std::optional<PurgeBound> bound{};
+};
+// Every other member has the group's disposes up to that arrival, so these may expire.
+struct ReleaseDisposes {
+    GroupHandle group{0};
+    Arrival through{0};
 };
 // On an operator's word: rewrites every log of the group that holds frames which are no longer
 // retained, however few. Answered at once; the work is done in slices (GroupStatus::compacting).
@@ -315,6 +338,7 @@ struct CheckHistory {
     std::vector<GroupKey> readable{};
     std::vector<GroupKey> other_qos{};
     std::vector<GroupKey> other_type{};
+    bool seeks_values{false};  // otherwise HistoryChecked::has_values is false
 };
 struct QueryStatus {
     std::uint64_t ticket{0};
@@ -330,6 +354,7 @@ struct Reconfigure {
     KeyFinders key_finders;
     // Groups whose keys may be found where they were not: their samples find their instances.
     std::vector<GroupKey> keys_changed;
+    bool has_members{false};  // see StoreOptions
 };
 // Nothing of a group expires while its samples are withheld from readers.
 struct WithholdGroup {
@@ -429,6 +454,7 @@ struct AskVersions {
     std::optional<KeyHash> instance{};
     bool dry_run{false};  // of a purge
     bool purges_pins{false};
+    WallTime written_before{WallTime::max()};  // a purge leaves versions with a later sample
 };
 using Command = std::variant<OpenGroup,
                              RemoveGroup,
@@ -461,7 +487,8 @@ using Command = std::variant<OpenGroup,
                              CloneWriter,
                              CopyWriter,
                              AskVersions,
-                             CheckHistory>;
+                             CheckHistory,
+                             ReleaseDisposes>;
 
 struct KnownWriter {
     Guid source_writer;
@@ -652,6 +679,16 @@ struct SamplesPurged {
     Result<std::uint64_t> samples;        // so many were taken out, or would be
     std::uint64_t latched{0};             // so many stay because they are latched
     std::optional<Guid> source_writer{};  // as in the command
+    LastSamples removed{};
+};
+// A purge has left these writers of a map without samples.
+struct WritersEmptied {
+    std::vector<Guid> sources;
+};
+// Disposes up to that arrival are due to expire, and wait for ReleaseDisposes.
+struct DisposesHeld {
+    GroupHandle group{0};
+    Arrival through{0};
 };
 // How an instance stands for a reader that was always there.
 enum class InstanceState : std::uint8_t {
@@ -679,6 +716,7 @@ struct InstancesListed {
 struct HistoryChecked {
     std::uint64_t ticket{0};
     bool is_whole{false};
+    bool has_values{false};  // the reader gets an instance that is alive
 };
 // A version on disk has given way, or could not be saved. Follows the event VersionLost.
 struct VersionDropped {
@@ -697,6 +735,8 @@ struct GroupBacklog {
     GroupHandle group{0};
     bool full{false};
 };
+// The name of a limit that is no option.
+inline constexpr std::string_view quota_without_rule = "the quota of topics without a rule";
 // A limit over all topics leaves no room for a sample of that writer, or there is room again. What
 // it delivered from that sample on is not stored and has no mark: it has to be received once more,
 // when there is room, behind AppendBatch::begin_again().
@@ -790,6 +830,8 @@ using Completion = std::variant<GroupOpened,
                                 VersionsAnswered,
                                 SamplesWon,
                                 HistoryChecked,
-                                VersionDropped>;
+                                VersionDropped,
+                                WritersEmptied,
+                                DisposesHeld>;
 
 }  // namespace durability::store

@@ -78,6 +78,10 @@ enum class RecordType : std::uint8_t {
     parent_frames,     // the parents of a publisher's child frames
     lost_version,      // a topic has lost a version
     conflict,          // a writer has asked a group for more than its contract keeps
+    order,             // a purge or dismissal that a member has not carried out yet
+    deferral,          // an unrelated daemon has kept a topic before this one
+    stranger,          // a publisher whose map replaces no kept one
+    refused_map,       // a topic has had such a publisher
 };
 
 struct RecordSpec {
@@ -144,6 +148,10 @@ inline constexpr auto record_schema = std::to_array<RecordSpec>({
     {RecordType::parent_frames,    RecordKind::identity, 'E',        {17},              true},
     {RecordType::lost_version,     RecordKind::identity, 'V',        {17},              true},
     {RecordType::conflict,         RecordKind::identity, 'C',        {17},              true},
+    {RecordType::order,            RecordKind::identity, 'o',        {9},               true},
+    {RecordType::deferral,         RecordKind::identity, 'k',        {5},               true},
+    {RecordType::stranger,         RecordKind::identity, 'U',        {17},              true},
+    {RecordType::refused_map,      RecordKind::identity, 'H',        {17},              true},
 });
 // clang-format on
 

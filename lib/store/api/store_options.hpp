@@ -43,6 +43,8 @@ struct StoreOptions {
         }};
     // Decides which writes count as disk wear.
     StorageMedia media{};
+    // Other daemons copy from this one, so a dispose expires only after ReleaseDisposes.
+    bool has_members{false};
 };
 
 // Called while open() makes progress: a sentence for a status line. May be empty.

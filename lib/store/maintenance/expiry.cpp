@@ -84,20 +84,31 @@ void Expiry::sweep(const Sweep& command, Out& out) {
     // Since the last one, what some had left may have been replaced.
     for (const auto& group : groups_)
         writers_.update_expiry_dates(*group, out);
-    for (const auto& owned : groups_) {
-        Group& group = *owned;
-        if (!group.is_loaded() || !segments_.may_drop_frames(group)) continue;
-        if (group.is_withheld && !is_abandoned(group)) continue;
-        const bool was_overdue = has_overdue_samples(group);
-        sweep_group(group, command.now);
-        if (was_overdue || !has_overdue_samples(group)) continue;
-        reporter_.report(
-            out,
-            EventKind::ClockUnverified,
-            {{"topic", group.meta.key.topic},
-             {"effect", "samples that seem to have expired during a downtime are withheld"},
-             {"cure", "if the clock is wrong, set it; a time service prevents this"}});
-    }
+    for (const auto& group : groups_)
+        sweep(*group, command.now, out);
+}
+
+void Expiry::release(const ReleaseDisposes& command, Out& out) {
+    if (!groups_.contains(command.group)) return;
+    Group& group = *groups_[command.group];
+    group.released_through = std::max(group.released_through, command.through);
+    sweep(group, reporter_.now(), out);
+    groups_.note_possibly_empty(group.handle);
+}
+
+void Expiry::sweep(Group& group, WallTime now, Out& out) {
+    if (!group.is_loaded() || !segments_.may_drop_frames(group)) return;
+    if (group.is_withheld && !is_abandoned(group)) return;
+    const bool was_overdue = has_overdue_samples(group);
+    sweep_group(group, now);
+    report_held_disposes(group, out);
+    if (was_overdue || !has_overdue_samples(group)) return;
+    reporter_.report(
+        out,
+        EventKind::ClockUnverified,
+        {{"topic", group.meta.key.topic},
+         {"effect", "samples that seem to have expired during a downtime are withheld"},
+         {"cure", "if the clock is wrong, set it; a time service prevents this"}});
 }
 
 void Expiry::sweep_group(Group& group, WallTime now) {
@@ -143,28 +154,9 @@ void Expiry::expire_due_writers(Group& group) {
             if (segments_[id].dead_bytes() > 0) queue_.want(id);
         }
     }
-    if (!due.empty()) keep_hiding_disposes(group, due);
+    if (!due.empty()) writers_.keep_hiding_disposes(group, due);
     add_surplus_writers(group, std::move(empty), due);
     if (!due.empty()) writers_.expire_writers(group, due);
-}
-
-void Expiry::keep_hiding_disposes(Group& group, std::vector<WriterIndex>& due) {
-    if (groups_.of_topic(group.meta.key.topic).size() < 2) return;
-    std::map<WriterIndex, std::set<SampleIndex::InstanceId>> kept;
-    visit_retained(group, [&](const SampleIndex::Entry& entry, const SampleIndex& index) {
-        const WriterIndex writer = segments_[entry.log].writer;
-        if (std::ranges::binary_search(due, writer) && hides_value(groups_, group, index, entry) &&
-            is_disposed(samples_of(index, entry.instance)))
-            kept[writer].insert(entry.instance);
-    });
-    if (kept.empty()) return;
-    std::erase_if(due, [&](WriterIndex writer) { return kept.contains(writer); });
-    for (const auto& [writer, instances] : kept)
-        group.writers[writer].is_overdue = false;
-    evictor_.evict_if(group, [&](const SampleIndex::Entry& entry) {
-        const auto instances = kept.find(segments_[entry.log].writer);
-        return instances != kept.end() && !instances->second.contains(entry.instance);
-    });
 }
 
 bool Expiry::is_left_disposed(const Group& group,
@@ -195,13 +187,14 @@ bool Expiry::settle_ending(Group& group, History& history, History::Ending& endi
         // It ended what every writer had written of the instance, in whatever history.
         const InstanceKey key = index.instance(id).key;
         if (samples_of_instance(group, key).back().arrival != ending.arrival) return true;
-        const auto hides = [&](const auto& one) { return hides_value(groups_, group, index, one); };
+        const auto hides = [&](const auto& one) { return holds_dispose(*this, group, index, one); };
         if (std::ranges::any_of(samples, hides)) return false;
         for (const auto& each : group.histories)
             remove_instance(each->index, each->index.find_instance(key), evictor_.pending());
     } else if (!holders_of(segments_, group, samples).have_all_left) {
         return false;  // what a writer has left that is gone has a date of its own
     } else {
+        if (holds_ending(*this, group, ending.arrival)) return false;
         remove_instance(index, id, evictor_.pending());
     }
     return true;
@@ -225,7 +218,7 @@ void Expiry::purge_lifespan(Group& group, WallTime now) {
             history_of(group, group.writers[segments_[entry.log].writer]).index;
         if (!is_expired(segments_, group, entry, now) ||
             ends_later_value(segments_, group, entry, now) ||
-            hides_value(groups_, group, index, entry) ||
+            holds_dispose(*this, group, index, entry) ||
             dates_replaced_value(group, index, entry, now))
             return false;
         // Readers go by the wall clock, which may have stepped.

@@ -23,13 +23,12 @@ class Expiry : private ExpiryParts {
 
     void follow_clock(const Sweep& command);
     void sweep(const Sweep& command, Out& out);
+    void release(const ReleaseDisposes& command, Out& out);
 
   private:
+    void sweep(Group& group, WallTime now, Out& out);
     void sweep_group(Group& group, WallTime now);
     void expire_due_writers(Group& group);
-    // A writer whose dispose hides a value of another group leaves the ascending list `due`, and
-    // loses only its other instances.
-    void keep_hiding_disposes(Group& group, std::vector<WriterIndex>& due);
     // Whether the instance is disposed and has no writer. While it has one, its delay starts anew.
     [[nodiscard]] bool is_left_disposed(const Group& group,
                                         const InstanceKey& key,

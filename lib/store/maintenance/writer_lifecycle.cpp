@@ -3,6 +3,8 @@
 #include "store/maintenance/autodispose.hpp"
 #include "store/read/describe.hpp"
 #include "store/tables/arbiter.hpp"
+#include "store/tables/hidden_values.hpp"
+#include "store/tables/instances.hpp"
 
 #include <fmt/format.h>
 
@@ -273,7 +275,7 @@ void WriterLifecycle::retire(Group& group, const WriterGone& command, Out& out) 
     }
     if (writer.retired) return;
     const Duration delay = delay_of(group, writer);
-    if (delay <= Duration::zero()) return expire_writers(group, {*index});
+    if (delay <= Duration::zero() && expire_at_once(group, *index, out)) return;
     if (writer.logs.empty() && writer.buffers.empty()) {
         // Nothing of it was ever stored: there is nothing to keep.
         out.push_back(WriterForgotten{group.handle, writer.guid});
@@ -346,6 +348,39 @@ void WriterLifecycle::update_expiry_dates(Group& group, Out& out) {
     writer_.flush(out);
 }
 
+void WriterLifecycle::keep_hiding_disposes(Group& group, std::vector<WriterIndex>& due) {
+    if (!options_.has_members && groups_.of_topic(group.meta.key.topic).size() < 2) return;
+    std::map<WriterIndex, std::set<SampleIndex::InstanceId>> kept;
+    visit_retained(group, [&](const SampleIndex::Entry& entry, const SampleIndex& index) {
+        const WriterIndex writer = segments_[entry.log].writer;
+        if (std::ranges::binary_search(due, writer) && holds_dispose(*this, group, index, entry) &&
+            is_disposed(samples_of(index, entry.instance)))
+            kept[writer].insert(entry.instance);
+    });
+    if (kept.empty()) return;
+    std::erase_if(due, [&](WriterIndex writer) { return kept.contains(writer); });
+    for (const auto& [writer, instances] : kept)
+        group.writers[writer].is_overdue = false;
+    evictor_.evict_if(group, [&](const SampleIndex::Entry& entry) {
+        const auto instances = kept.find(segments_[entry.log].writer);
+        return instances != kept.end() && !instances->second.contains(entry.instance);
+    });
+}
+
+bool WriterLifecycle::expire_at_once(Group& group, WriterIndex index, Out& out) {
+    std::vector<WriterIndex> due{index};
+    if (options_.has_members) keep_hiding_disposes(group, due);
+    if (!due.empty()) {
+        expire_writers(group, due);
+        return true;
+    }
+    if (WriteBuffer::takes(group)) buffer_.note_irregular_eviction(group);
+    evictor_.account_removed(group);
+    groups_.schedule_work(group).checkpoint = true;
+    report_held_disposes(group, out);
+    return false;
+}
+
 void WriterLifecycle::expire_writers(Group& group, const std::vector<WriterIndex>& writers) {
     std::vector<bool> obsolete(group.writers.size(), false);
     bool affected = false;
@@ -359,6 +394,8 @@ void WriterLifecycle::expire_writers(Group& group, const std::vector<WriterIndex
         writer.leaving = true;
         writer.is_overdue = false;
         segments_.seal(writer.logs);
+        if (options_.has_members && writer.last_seen.arrival != 0)
+            groups_.expired().add_writer(group, writer);
         writer.known.clear();
         writer.synced = writer.last_unregister = writer.passed = {};
     }

@@ -36,6 +36,9 @@ class WriterLifecycle : private WriterLifecycleParts {
     // writers that have ended; the service sends the new QoS only of live ones.
     void follow_rule(Group& group, const GroupMeta& next, Out& out);
     void update_expiry_dates(Group& group, Out& out);
+    // A writer whose dispose hides a value elsewhere leaves the ascending list `due`, and loses
+    // only its other instances. These are left in Evictor::pending().
+    void keep_hiding_disposes(Group& group, std::vector<WriterIndex>& due);
     void expire_writers(Group& group, const std::vector<WriterIndex>& writers);
     // Forgets an expired writer after the removal of its segments, unless it has returned.
     void finish_expiry(Group& group, const GroupWork::Expired& expired, Out& out);
@@ -48,6 +51,8 @@ class WriterLifecycle : private WriterLifecycleParts {
     void retry_deferred(Group& group, Out& out);
     void apply(const std::vector<DeferredInput::Item>& items, Out& out);
     void retire(Group& group, const WriterGone& command, Out& out);
+    // For a writer without a delay. False: it stays for its disposes.
+    [[nodiscard]] bool expire_at_once(Group& group, WriterIndex index, Out& out);
     void forget_numbers(Group& group, WriterIndex index, Out& out);
     // For a retired writer that is back.
     void reinstate(Group& group, WriterIndex index, Out& out);

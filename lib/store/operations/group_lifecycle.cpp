@@ -1,12 +1,25 @@
 #include "store/operations/group_lifecycle.hpp"
 
+#include "model/map_topics.hpp"
 #include "store/log/folders.hpp"
 #include "store/read/describe.hpp"
+#include "store/read/purge_choice.hpp"
 #include "store/tables/arbiter.hpp"
 
 #include <fmt/format.h>
 
 namespace durability::store {
+namespace {
+
+WritersEmptied emptied_writers(const Group& group) {
+    WritersEmptied emptied;
+    for (const SourceWriter& writer : group.writers) {
+        if (writer.in_use && writer.retained == 0) emptied.sources.push_back(writer.guid);
+    }
+    return emptied;
+}
+
+}  // namespace
 
 void GroupLifecycle::open_group(const OpenGroup& command, Out& out) {
     const auto refuse = [&](Error error) {
@@ -27,6 +40,7 @@ void GroupLifecycle::open_group(const OpenGroup& command, Out& out) {
         group.opening.push_back(command);
         return recovery_.load_first(group.handle);
     }
+    segments_.set_lacks_rule(group, command.lacks_rule);
     group.meta.storage = command.meta.storage;
     migration_.consider(group.handle);
     // Recovery would apply a new contract to all frames of the write buffer.
@@ -134,14 +148,9 @@ void GroupLifecycle::purge(const PurgeSamples& command, Out& out) {
     const auto writer_of = [&](const SampleIndex::Entry& entry) -> const SourceWriter& {
         return group.writers[segments_[entry.log].writer];
     };
-    const auto is_of_instance = [&](const SampleIndex::Entry& entry) {
-        const SampleIndex& index = history_of(group, writer_of(entry)).index;
-        return group.meta.key.keyed && entry.instance != SampleIndex::none &&
-               index.instance(entry.instance).key.hash == *command.instance;
-    };
+    const Purge purge = purge_of(*this, group, command, arrivals_.next() - 1);
     const auto is_meant = [&](const SampleIndex::Entry& entry) {
-        return (!command.source_writer || writer_of(entry).guid == *command.source_writer) &&
-               (!command.instance || is_of_instance(entry));
+        return is_selected(*this, group, command, purge, entry);
     };
     const auto is_latched = [&](const SampleIndex::Entry& entry) {
         const auto from = command.latched.find(writer_of(entry).guid);
@@ -154,18 +163,23 @@ void GroupLifecycle::purge(const PurgeSamples& command, Out& out) {
         });
     }
     if (command.dry_run) return answer(meant);
-    if (!command.source_writer && !command.instance) out.push_back(GroupPurged{group.handle});
+    if (is_of_whole_group(command)) out.push_back(GroupPurged{group.handle});
     evictor_.evict_if(group, [&](const SampleIndex::Entry& entry) {
         return is_meant(entry) && !is_latched(entry);
     });
     const std::uint64_t count = evictor_.pending().size();
+    LastSamples removed;
+    for (const SampleIndex::Entry& entry : evictor_.pending())
+        raise_to(removed[writer_of(entry).guid], {entry.number, entry.source_timestamp});
     // Else a repair would bring back what they hold.
-    const bool put_away = !command.source_writer && !command.instance && group.set_aside > 0;
-    if (!account_purge(group, command) && count == 0 && !put_away) return answer(count);
-    save_purge(group,
-               {command.ticket, command.group, count, latched, command.source_writer},
-               put_away,
-               out);
+    const bool put_away = is_of_whole_group(command) && group.set_aside > 0;
+    if (!account_purge(group, command, purge) && count == 0 && !put_away) return answer(count);
+    if (command.ticket != 0 && is_map(group.meta.key)) out.push_back(emptied_writers(group));
+    save_purge(
+        group,
+        {command.ticket, command.group, count, latched, command.source_writer, std::move(removed)},
+        put_away,
+        out);
 }
 
 bool GroupLifecycle::takes_purge(const Group& group, const PurgeSamples& command) const {
@@ -174,12 +188,11 @@ bool GroupLifecycle::takes_purge(const Group& group, const PurgeSamples& command
                                  (empties && group.lacks_space && !is_being_copied(group)));
 }
 
-bool GroupLifecycle::account_purge(Group& group, const PurgeSamples& command) {
+bool GroupLifecycle::account_purge(Group& group, const PurgeSamples& command, const Purge& purge) {
     const bool has_unseen = group.unread.has_segments() || group.unread.missing() > 0 ||
                             group.replacements.held_bytes > 0;
     if (evictor_.pending().empty() && !has_unseen) return false;
-    group.unread.note_purge({arrivals_.next() - 1, command.source_writer, command.instance},
-                            !command.latched.empty());
+    group.unread.note_purge(purge, !command.latched.empty());
     // The service purges what a successor has replaced, whose samples may not be on disk yet.
     if (command.ticket == 0 && group.on_disk() && segments_.written_through(group) != max_arrival) {
         evictor_.hold(group, true);
@@ -188,7 +201,8 @@ bool GroupLifecycle::account_purge(Group& group, const PurgeSamples& command) {
     evictor_.account_removed(group);
     evictor_.release_if(group, [&](const ReplacedFrame& frame) {
         const Guid& writer = group.writers[segments_[frame.entry.log].writer].guid;
-        const bool is_meant = command.source_writer.value_or(writer) == writer &&
+        const bool is_meant = frame.entry.arrival <= purge.through &&
+                              command.source_writer.value_or(writer) == writer &&
                               (!command.instance || command.instance == frame.instance);
         if (is_meant) queue_.want(frame.entry.log);
         return is_meant;

@@ -48,7 +48,7 @@ class GroupLifecycle : private GroupLifecycleParts {
     void find_missing_keys(Group& group, Out& out);
     [[nodiscard]] bool takes_purge(const Group& group, const PurgeSamples& command) const;
     // Returns whether the purge concerns frames besides those in Evictor::pending().
-    [[nodiscard]] bool account_purge(Group& group, const PurgeSamples& command);
+    [[nodiscard]] bool account_purge(Group& group, const PurgeSamples& command, const Purge& purge);
     void save_purge(Group& group, const SamplesPurged& answer, bool put_away, Out& out);
     Result<GroupHandle> add_group(const GroupMeta& meta, Out& out);
     void answer_opened(const OpenGroup& command, const Group& group, Out& out) const;

@@ -134,6 +134,7 @@ VersionKeeper::Changed VersionKeeper::purge(const AskVersions& command, Out& out
 bool VersionKeeper::is_purged(const StoredVersion& version, const AskVersions& command) const {
     if (version.name.is_pinned && !command.purges_pins) return false;
     if (version.is_damaged) return true;
+    if (version.summary.written >= command.written_before) return false;
     if (command.writer && !version.writers.contains(*command.writer)) return false;
     if (!command.instance) return true;
     SnapshotContent content(VersionReader::open(files_, versions_.path_of(version)));

@@ -104,10 +104,14 @@ HistoryChecked check_history(const StoreContext& store,
         return {command.ticket, false};
     // Once a program has written its own type, the other samples of other types are not its
     // history.
+    const bool is_whole = std::ranges::any_of(readable, has_any_sample) ||
+                          !(has_unread_folders || std::ranges::any_of(other_type, is_damaged) ||
+                            std::ranges::any_of(other_type, has_any_sample));
     return {command.ticket,
-            std::ranges::any_of(readable, has_any_sample) ||
-                !(has_unread_folders || std::ranges::any_of(other_type, is_damaged) ||
-                  std::ranges::any_of(other_type, has_any_sample))};
+            is_whole,
+            command.seeks_values &&
+                std::ranges::any_of(instance_ends(store, readable),
+                                    [](const auto& entry) { return entry.second.is_alive; })};
 }
 
 }  // namespace durability::store

@@ -188,7 +188,7 @@ bool is_over(const StoreContext& store,
     if (writer.is_overdue && !disposes(entry.flags)) return true;
     return is_expired(segments, group, entry, now) &&
            !ends_lasting_value(segments, group, index, entry, now) &&
-           !hides_value(store.groups_, group, index, entry);
+           !hides_value(store, group, index, entry);
 }
 
 SamplesListed SampleReader::list(const ListSamples& command) {

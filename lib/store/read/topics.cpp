@@ -74,7 +74,8 @@ std::set<Guid> not_own_writers(const std::vector<Group*>& groups,
             const auto publisher = find_publisher(records, writer.guid);
             const bool is_copy = publisher && is_daemon_copy(writer.guid, *publisher) &&
                                  !has_source_record(records, RecordType::imported, writer.guid);
-            if (is_copy || has_source_record(records, RecordType::displaced, writer.guid))
+            if (is_copy || has_source_record(records, RecordType::displaced, writer.guid) ||
+                has_source_record(records, RecordType::stranger, writer.guid))
                 found.insert(writer.guid);
         }
     }

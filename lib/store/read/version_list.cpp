@@ -1,6 +1,7 @@
 #include "store/read/version_list.hpp"
 
 #include "model/version_rotation.hpp"
+#include "store/read/purge_choice.hpp"
 
 #include <algorithm>
 
@@ -32,22 +33,15 @@ bool is_put_of(const VersionSummary& summary, const std::set<Guid>& writers) {
 }
 
 // The epoch if the sample's frame cannot be read.
-WallTime time_of_reception(SegmentTable& segments,
-                           const std::vector<Group*>& groups,
-                           Arrival arrival) {
+WallTime time_of_arrival(SegmentTable& segments,
+                         const std::vector<Group*>& groups,
+                         Arrival arrival) {
     for (const Group* const group : groups) {
         for (const auto& history : group->histories) {
             const SampleIndex& index = history->index;
             const auto at = index.lower_bound(arrival);
             if (at == index.end_position() || index.at(at).arrival != arrival) continue;
-            const SampleIndex::Entry& entry = index.at(at);
-            Segment& segment = segments[entry.log];
-            Buffer fields(sample_fixed_size + optional_size(entry.flags));
-            SampleFrame frame;
-            if ((!segment.file.exists() || segments.open(segment)) &&
-                segment.file.read(entry.offset() + frame_header_size, fields) &&
-                decode_sample(entry.flags, fields, frame))
-                return frame.received;
+            if (const auto received = time_of_reception(segments, index.at(at))) return *received;
         }
     }
     return {};
@@ -147,7 +141,7 @@ TopicHistory history_of_topic(const StoreContext& store,
     TopicHistory history{.topic = topic};
     history.is_stored =
         state.revision.samples > 0 || std::ranges::any_of(groups, &Group::has_folder);
-    history.current = {.written = time_of_reception(store.segments_, groups, state.revision.newest),
+    history.current = {.written = time_of_arrival(store.segments_, groups, state.revision.newest),
                        .sources = source_names(records, retained_writers(groups)),
                        .samples = state.revision.samples,
                        .payload_bytes = state.payload_bytes,

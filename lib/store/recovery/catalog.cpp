@@ -202,7 +202,7 @@ void GroupLoader::reset() {
             segments_.release(writer.logs.front());
         while (!writer.buffers.empty())
             segments_.release(writer.buffers.front());
-        groups_.remove_samples(writer.retained);
+        groups_.remove_samples(group_, writer.retained);
     }
     group_.writers.clear();
     group_.by_guid.clear();

@@ -45,7 +45,7 @@ void Evictor::drop_samples(Group& group) {
         --writer.retained;
         writer.payload_bytes -= entry.payload_size;
     }
-    groups_.remove_samples(pending_.size());
+    groups_.remove_samples(group, pending_.size());
     group.evicted += pending_.size();
     pending_.clear();
 }

@@ -101,6 +101,15 @@ void GroupTable::forget_writer(Group& group, WriterIndex index) {
     group.free_writers.push_back(index);
 }
 
+void GroupTable::set_lacks_rule(Group& group, bool lacks_rule) {
+    std::uint64_t retained = 0;
+    for (const SourceWriter& writer : group.writers)
+        retained += writer.retained;
+    remove_samples(group, retained);
+    group.lacks_rule = lacks_rule;
+    add_samples(group, retained);
+}
+
 void GroupTable::restore_work(Group& group, const GroupWork& work) {
     GroupWork& again = schedule_work(group);
     again.make_folder = again.make_folder || work.make_folder;

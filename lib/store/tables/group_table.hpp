@@ -4,6 +4,7 @@
 #pragma once
 
 #include "store/api/reporter.hpp"
+#include "store/tables/expired_samples.hpp"
 #include "store/tables/id_set.hpp"
 #include "store/tables/store_tables.hpp"
 
@@ -114,6 +115,7 @@ class GroupTable {
     }
 
     void forget_writer(Group& group, WriterIndex index);
+    [[nodiscard]] ExpiredSamples& expired() { return expired_; }
     void set_retired(SourceWriter& writer, bool retired) {
         if (writer.retired) --retired_writers_;
         writer.retired = retired;
@@ -124,8 +126,17 @@ class GroupTable {
         if (writer.retired) ++retired_writers_;
     }
     [[nodiscard]] std::uint64_t retired_writers() const { return retired_writers_; }
-    void add_samples(std::uint64_t count) { total_samples_ += count; }
-    void remove_samples(std::uint64_t count) { total_samples_ -= count; }
+    void add_samples(const Group& group, std::uint64_t count) {
+        total_samples_ += count;
+        if (group.lacks_rule) samples_without_rule_ += count;
+    }
+    void remove_samples(const Group& group, std::uint64_t count) {
+        total_samples_ -= count;
+        if (group.lacks_rule) samples_without_rule_ -= count;
+    }
+    // For SegmentTable::set_lacks_rule().
+    void set_lacks_rule(Group& group, bool lacks_rule);
+    [[nodiscard]] std::uint64_t samples_without_rule() const { return samples_without_rule_; }
     [[nodiscard]] std::uint64_t total_samples() const { return total_samples_; }
 
     // Schedules the deferred file operations in Group::work, and returns them for additions.
@@ -154,8 +165,10 @@ class GroupTable {
     std::map<GroupKey, GroupHandle> by_key_;
     std::unordered_set<std::string> folders_;
     IdSet with_work_;
+    ExpiredSamples expired_;
     std::set<GroupHandle> possibly_empty_;
     std::uint64_t total_samples_{0};
+    std::uint64_t samples_without_rule_{0};
     std::uint64_t retired_writers_{0};
 };
 

@@ -35,7 +35,19 @@ std::string_view Quota::exceeded_limit(const Group& group, const Cost& cost) {
         return group.on_disk() ? "limits.total_bytes_disk" : "limits.total_bytes_memory";
     if (!group.on_disk() && cost.written > 0 && !fits_in_memory(cost))
         return "the size of store.runtime_directory";
-    return "";
+    return !group.lacks_rule || fits_without_rule(group.place(), cost) ? "" : quota_without_rule;
+}
+
+bool Quota::fits_without_rule(StorageKind storage, const Cost& cost) const {
+    constexpr std::uint64_t least_on_disk = 16U << 20U;
+    const std::uint64_t used = segments_.live_without_rule(storage);
+    const std::uint64_t limit =
+        storage == StorageKind::memory
+            ? effective_limit(storage) / 2
+            : std::min(byte_limit(storage) / 2, std::max(least_on_disk, disk_share_));
+    const std::uint64_t samples = options_.limits.total_samples;
+    return cost.samples <= space_below(samples - samples / 2, groups_.samples_without_rule()) &&
+           fits_below(limit, used, cost);
 }
 
 std::string_view Quota::exceeded_limit_after_move(const Group& group) {
@@ -178,6 +190,8 @@ void Quota::poll(StorageKind storage, std::uint64_t wanted) {
     budget_[storage] = std::min(free, std::max(part, wanted));
     // The rest is for samples that replace others: these go when the new ones are there.
     quota_[storage] = free / 3 * 2 + reusable_bytes(storage) / 3 * 2;
+    if (storage == StorageKind::disk)
+        disk_share_ = free / 4 + segments_.live_without_rule(storage) / 4;
 }
 
 std::uint64_t Quota::free_space(StorageKind storage) const {

@@ -1,7 +1,9 @@
 // Applies the limits over all topics of a domain. Frames of retained samples count against them; a
 // sample that replaces others may go a little beyond. A sample that does not fit is neither stored
 // nor acknowledged, so its writer sends it again. Memory topics share a small file system with
-// other programs, and take only a part of it whatever the limit says. Owns the estimate of free
+// other programs, and take only a part of it whatever the limit says. Groups without a rule,
+// which any program on the network can create, share half of each limit, and at most a quarter of
+// the free disk. Owns the estimate of free
 // space, and the writers that are paused for backpressure.
 #pragma once
 
@@ -126,6 +128,7 @@ class Quota {
     [[nodiscard]] std::uint64_t byte_limit(StorageKind storage) const;
     // What counts against byte_limit() and cannot give way: retained samples, and pins.
     [[nodiscard]] std::uint64_t held_bytes(StorageKind storage) const;
+    [[nodiscard]] bool fits_without_rule(StorageKind storage, const Cost& cost) const;
     [[nodiscard]] bool fits_in_memory(const Cost& cost);
     // Whether `cost` would not even fit into an empty store.
     [[nodiscard]] bool is_above_limit(const Group& group, const Cost& cost) const;
@@ -140,6 +143,8 @@ class Quota {
     // Two thirds of the bytes available to the store. They bound dead frames, and retained samples
     // in memory.
     ByStorage<std::uint64_t> quota_{unlimited, unlimited};
+    // A quarter of the disk space that is free or holds groups without a rule.
+    std::uint64_t disk_share_{unlimited};
     std::map<TransportWriter, Paused> paused_;
     IdSet backlogged_;
     StoreUse highest_use_;

@@ -99,7 +99,20 @@ void SegmentTable::adopt_file(LogId id,
     keep_open(id, std::move(file));
 }
 
+void SegmentTable::set_lacks_rule(Group& group, bool lacks_rule) {
+    if (group.lacks_rule == lacks_rule) return;
+    for (const std::vector<LogId>& ids : {segments_of(group), buffers_of(group)}) {
+        for (const LogId id : ids) {
+            std::uint64_t& sum = without_rule_[slots_[id]->storage];
+            sum = lacks_rule ? sum + slots_[id]->live_bytes : sum - slots_[id]->live_bytes;
+        }
+    }
+    groups_.set_lacks_rule(group, lacks_rule);
+}
+
 void SegmentTable::switch_storage(Group& group) {
+    const bool lacks_rule = group.lacks_rule;
+    set_lacks_rule(group, false);
     const Usage moved = usage_of(group);
     Usage& from = usage_[group.on_disk() ? StorageKind::memory : StorageKind::disk];
     for (const auto bytes : {&Usage::files, &Usage::live, &Usage::dead}) {
@@ -113,6 +126,7 @@ void SegmentTable::switch_storage(Group& group) {
         segment.serial = next_serial_++;
         segment.copies = {};
     }
+    set_lacks_rule(group, lacks_rule);
     std::erase_if(open_, [this](LogId id) { return !slots_[id]->file.file; });
 }
 
@@ -315,9 +329,12 @@ SequenceNumber SegmentTable::last_durable(const SourceWriter& writer) const {
 
 void SegmentTable::check_invariants() const {
     ByStorage<Usage> sums;
+    ByStorage<std::uint64_t> without_rule;
     std::uint64_t pending = 0;
     for (const auto& segment : slots_) {
         if (!segment) continue;
+        if (groups_[segment->group]->lacks_rule)
+            without_rule[segment->storage] += segment->live_bytes;
         sums[segment->storage].add(*segment);
         invariant(segment->replaced.size() <= segment->live_frames,
                   "a replaced frame counts as live until its replacement is on disk");
@@ -325,6 +342,9 @@ void SegmentTable::check_invariants() const {
     }
     invariant(sums.disk == usage_.disk && sums.memory == usage_.memory && pending == pending_bytes_,
               "octets in use are those of the logs");
+    invariant(
+        without_rule.disk == without_rule_.disk && without_rule.memory == without_rule_.memory,
+        "the bytes without a rule are those of such groups");
     for (const LogId id : open_)
         invariant(slots_[id] != nullptr, "an open segment is in the table");
 }

@@ -138,6 +138,7 @@ class SegmentTable {
     template <class Change>
     void change_frames(Segment& segment, Change change) {
         Usage& usage = usage_[segment.storage];
+        const std::uint64_t live_before = segment.live_bytes;
         usage.live -= segment.live_bytes;
         usage.dead -= segment.dead_bytes();
         change();
@@ -145,6 +146,8 @@ class SegmentTable {
                   "what is retained of a segment stands in it");
         usage.live += segment.live_bytes;
         usage.dead += segment.dead_bytes();
+        if (segment.live_bytes != live_before && groups_[segment.group]->lacks_rule)
+            without_rule_[segment.storage] += segment.live_bytes - live_before;
     }
     // Counts new frames, which are dead until add_retained().
     void add_frames(Segment& segment, std::uint64_t bytes) {
@@ -160,12 +163,17 @@ class SegmentTable {
         writer.payload_bytes += payload;
         segment.live_frames += samples;
         change_frames(segment, [&] { segment.live_bytes += frames; });
-        groups_.add_samples(samples);
+        groups_.add_samples(*groups_[segment.group], samples);
     }
     // Points a retained sample to its copy in another segment, where it counts as dead so far.
     void relocate(SampleIndex::Entry& entry, LogId to, std::uint64_t offset);
 
     [[nodiscard]] const ByStorage<Usage>& usage() const { return usage_; }
+    // Of Usage::live, the bytes of the groups with Group::lacks_rule.
+    [[nodiscard]] std::uint64_t live_without_rule(StorageKind storage) const {
+        return without_rule_[storage];
+    }
+    void set_lacks_rule(Group& group, bool lacks_rule);
     [[nodiscard]] Usage usage_of(const Group& group) const;
     // Bytes that are kept in memory until they are durable.
     [[nodiscard]] std::uint64_t pending_bytes() const { return pending_bytes_; }
@@ -214,6 +222,7 @@ class SegmentTable {
     std::uint64_t next_serial_{1};
     std::uint64_t use_counter_{0};
     ByStorage<Usage> usage_;
+    ByStorage<std::uint64_t> without_rule_;
     std::uint64_t pending_bytes_{0};
     LogId pinned_{0};
     std::shared_ptr<File> pinned_file_;  // null: no segment is pinned

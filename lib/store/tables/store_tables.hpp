@@ -228,6 +228,9 @@ struct Group {
     bool key_unresolved_told{false};
     bool has_evicted_ended{false};  // see GroupFiles::checkpoint_for_rollback()
     bool has_dropped{false};        // see SamplesStored
+    bool lacks_rule{false};         // see OpenGroup; set by SegmentTable
+    Arrival released_through{0};    // see ReleaseDisposes
+    Arrival held_through{0};        // see DisposesHeld; 0: none waits
     WriterIndex last_writer{0};     // samples of one writer come in rows
     // Where it is; meta.storage is where it belongs.
     [[nodiscard]] StorageKind place() const { return place_; }

@@ -234,7 +234,9 @@ Appender::Incoming Appender::prepare(Group& group,
 }
 
 Ruling Appender::arbitrate(Group& group, Incoming& sample) {
-    if (Arbiter::is_needed(group, group.writers[sample.writer], *sample.entry))
+    if (sample.entry->must_be_newest && groups_.expired().contains(group, sample.meta))
+        sample.ruling = Ruling::discard;
+    else if (Arbiter::is_needed(group, group.writers[sample.writer], *sample.entry))
         sample.ruling =
             Arbiter(group, segments_.slots()).rule(sample.candidate(group, reporter_.now()));
     if (sample.ruling == Ruling::accept && sample.entry->reports_win) {

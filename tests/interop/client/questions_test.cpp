@@ -99,7 +99,7 @@ TEST_CASE("the headers and a new daemon work beside a daemon of an older release
     CHECK(test::wait_until([&] { return kept_samples(old, "Table") == 1; }, patience));
     writer.end();
     CHECK(Client(old, vendor, "reader").history() == 1);
-    CHECK_THAT(run_tool(fresh, {"sync", "--timeout", "1s"}), Catch::Contains("is too old"));
+    CHECK_THAT(run_tool(fresh, {"sync", "--timeout", "1s"}), Catch::Contains("no other member"));
     CHECK_THAT(old.daemon().output(), !Catch::Contains("MalformedMessage"));
 }
 
@@ -124,6 +124,7 @@ TEST_CASE("a writer chooses how many daemons must have its samples") {
     CAPTURE(name(vendor));
     World first(table_rule());
     World second(first.domain(), table_rule(), "");
+    make_members(first, second);
     first.start_daemon();
     Client writer(first, vendor, "writer durable");
     REQUIRE(writer.store(1) == "ok");
@@ -219,6 +220,7 @@ TEST_CASE("sync waits until the other daemon has caught up") {
     using Catch::Contains;
     World first(table_rule());
     World second(first.domain(), table_rule(), "");
+    make_members(first, second);
     first.start_daemon();
     Client writer(first, Vendor::cyclone, "writer durable");
     REQUIRE(writer.store(1) == "ok");
@@ -230,8 +232,9 @@ TEST_CASE("sync waits until the other daemon has caught up") {
     CHECK(kept_samples(second, "Table") == 1);
     CHECK_THAT(run_tool(first, {"status"}), Contains("has caught up"));
     CHECK_THAT(ask_daemon(second, {"status"}), Contains("\"caught_up\""));
-    CHECK_THAT(run_tool(first, {"sync", "2", "--timeout", "1s"}), Contains("of 2 other daemons"));
-    CHECK_THAT(run_tool(first, {"purge", "Table", "--dry-run"}), Contains("may have copies"));
+    CHECK_THAT(run_tool(first, {"sync", "2", "--timeout", "1s"}), Contains("only 1 other member"));
+    CHECK_THAT(run_tool(first, {"purge", "Table", "--dry-run"}),
+               Contains("reaches the member second"));
     second.configure("  - { topic: Table, serve: never }\n", "");
     INFO(run_tool(second, {"reload"}));
     CHECK_THAT(run_tool(first, {"sync", "--timeout", "60s"}), Contains("does not keep Table"));

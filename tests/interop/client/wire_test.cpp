@@ -59,6 +59,7 @@ TEST_CASE("a second daemon counts only if it was there before the write") {
     CAPTURE(name(vendor));
     World first(table_rule(), "shutdown: goodbye\n");
     World second(first.domain(), table_rule(), "");
+    make_members(first, second);
     first.start_daemon();
     Client early(first, vendor, "writer durable");
     Client late(first, vendor, "writer durable");

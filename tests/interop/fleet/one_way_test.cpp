@@ -39,6 +39,14 @@ void change_state(Computer& computer, Words words) {
     if (!test::wait_until(is_done, patience)) FAIL(ran.output);
 }
 
+// A computer whose daemon copies from those of the others.
+struct Redundant : Computer {
+    Redundant(const NatsServers& servers, const std::string& name) : Computer(servers, name) {
+        world().join_set(name, "site, r1, r2");
+        change_state(*this, {"reload"});
+    }
+};
+
 // Makes the files of maps, on a computer without a network. A later file has a later timestamp.
 class MapFiles {
   public:
@@ -316,9 +324,9 @@ TEST_CASE("robots that have copied each other's imports heal, and each gets its 
     const NatsServers servers;
     servers.set_up();
     MapFiles files(servers);
-    Computer r2(servers, "r2");
+    Redundant r2(servers, "r2");
     {
-        Computer r1(servers, "r1");
+        Redundant r1(servers, "r1");
         files.import(r1, {1}, own_map);
         files.import(r2, {2}, own_map);
         REQUIRE(gets_count(r1, own_map, 2));
@@ -334,9 +342,9 @@ TEST_CASE("samples that another daemon has replayed are served, but not uploaded
     const NatsServers servers;
     servers.set_up();
     MapFiles files(servers);
-    Computer site(servers, "site");
+    Redundant site(servers, "site");
     {
-        Computer robot(servers, "r1");
+        Redundant robot(servers, "r1");
         files.import(robot, {1}, own_map);
         robot.world().stop_daemon();
         site.publish({2}, own_map);
@@ -357,8 +365,8 @@ TEST_CASE("samples that another daemon has replayed are served, but not uploaded
 TEST_CASE("a site map that a robot has also heard is stored once, and reaches its confined nodes") {
     const NatsServers servers;
     servers.set_up();
-    Computer site(servers, "site");
-    Computer robot(servers, "r1");
+    Redundant site(servers, "site");
+    Redundant robot(servers, "r1");
     const auto publisher = site.start_publisher({1}, site_map);
     REQUIRE(agree(site, robot, site_map));
     const auto present = robot.world().subscriber(
@@ -385,8 +393,8 @@ TEST_CASE(
     const NatsServers servers;
     servers.set_up();
     MapFiles files(servers);
-    Computer site(servers, "site");
-    Computer robot(servers, "r1");
+    Redundant site(servers, "site");
+    Redundant robot(servers, "r1");
     robot.start_link();
     const auto deliver = [&] {
         site.start_link();
@@ -445,13 +453,13 @@ TEST_CASE(
 TEST_CASE("a site map that a robot hears only after its delivery is stored once, for all nodes") {
     const NatsServers servers;
     servers.set_up();
-    Computer site(servers, "site");
+    Redundant site(servers, "site");
     const auto publisher = site.start_publisher({1}, site_map);
     site.start_link();
     site.await("event=TopicSent");
     site.world().stop_daemon();
     publisher->kill(SIGSTOP);
-    Computer robot(servers, "r1");
+    Redundant robot(servers, "r1");
     robot.start_link();
     robot.await("event=TopicReceived");
     const auto revision = [&] {
@@ -473,8 +481,8 @@ TEST_CASE("a map that is published while a delivery is being committed succeeds 
     const NatsServers servers;
     servers.set_up();
     MapFiles files(servers);
-    Computer site(servers, "site");
-    Computer robot(servers, "r1");
+    Redundant site(servers, "site");
+    Redundant robot(servers, "r1");
     site.start_link();
     robot.start_link();
     files.import(site, {1}, site_map);
@@ -503,8 +511,8 @@ TEST_CASE("a delivery follows one from a node of another name, while the publish
     const NatsServers servers;
     servers.set_up();
     MapFiles files(servers);
-    Computer site(servers, "site");
-    Computer robot(servers, "r1");
+    Redundant site(servers, "site");
+    Redundant robot(servers, "r1");
     site.send(name);
     robot.send("[]");
     robot.receive(name);
@@ -544,7 +552,7 @@ TEST_CASE("a delivery follows one from a node of another name, while the publish
 
 TEST_CASE("a put of a live publisher's value leaves the later value of an ended one") {
     const NatsServers servers;
-    Computer site(servers, "site");
+    Redundant site(servers, "site");
     const auto publisher = site.start_publisher({1}, site_map);
     const std::string file = site.world().directory() / "first.mcap";
     run_tool(site.world(), {"export", file, "--topic", site_map});
@@ -562,8 +570,8 @@ TEST_CASE("a put of a live publisher's value leaves the later value of an ended 
 TEST_CASE("a delivery that stored nothing outlasts the loss of the records, for its own samples") {
     const NatsServers servers;
     servers.set_up();
-    Computer site(servers, "site");
-    Computer robot(servers, "r1");
+    Redundant site(servers, "site");
+    Redundant robot(servers, "r1");
     const auto publisher = site.start_publisher({1}, site_map);
     REQUIRE(agree(site, robot, site_map));
     site.start_link();
@@ -601,14 +609,14 @@ TEST_CASE("a copy that a failing disk could not drop is not uploaded") {
     const NatsServers servers;
     servers.set_up();
     MapFiles files(servers);
-    Computer r2(servers, "r2");
+    Redundant r2(servers, "r2");
     const auto backup_digest = [&]() -> std::string {
         const auto history = nlohmann::json::parse(servers.run({"history", "r1", "--json"}).output);
         return history.at("topics").at(0).at("current").at("sha256");
     };
     std::string sent_while_failing;
     {
-        Computer r1(servers, "r1");
+        Redundant r1(servers, "r1");
         const auto limit_files = [&](const std::string& size) {
             need_success(
                 {"prlimit",
@@ -635,13 +643,13 @@ TEST_CASE("a restore gives confined nodes nothing of a publisher on another host
     const NatsServers servers;
     servers.set_up();
     {
-        Computer neighbour(servers, "site");
-        Computer robot(servers, "r1");
+        Redundant neighbour(servers, "site");
+        Redundant robot(servers, "r1");
         const auto publisher = neighbour.start_publisher({2}, own_map);
         robot.start_link();
         robot.await("event=TopicSent");
     }
-    Computer robot(servers, "r1");
+    Redundant robot(servers, "r1");
     robot.start_link();
     robot.await("event=TopicRestored");
     check_only_unconfined_get(robot, {2}, own_map);
@@ -656,8 +664,8 @@ TEST_CASE("a restore gives confined nodes nothing of a publisher on another host
 TEST_CASE("two daemons without links share an import, and keep one copy of it") {
     const NatsServers servers;
     MapFiles files(servers);
-    Computer first(servers, "r1");
-    Computer second(servers, "r2");
+    Redundant first(servers, "r1");
+    Redundant second(servers, "r2");
     files.import(first, {1}, own_map);
     files.import(second, {1}, own_map);
     REQUIRE(comes_to_rest({&first, &second}));

@@ -95,6 +95,7 @@ TEST_CASE("history and live samples of a shallow publisher join without a gap", 
 TEST_CASE("two daemons exchange the transforms published while they were apart", "[loss]") {
     for_each_vendor([](Site& site, Vendor vendor) {
         const std::array hosts{&site.robot, &site.remote};
+        make_members(site.robot.world(), site.remote.world());
         for (Host* host : hosts)
             host->start_daemon(requested, "network_lease: 5s\n");
         Node base(site.robot, vendor, "base");

@@ -153,6 +153,7 @@ TEST_CASE("a second secured daemon takes what it missed from the first, and serv
     world.keystore.add("/standby");
     const std::vector<Node> nodes{{Vendor::cyclone}, {Vendor::fastdds}};
     World standby(world.domain(), serve_latched, world.security_section("/standby"));
+    make_members(world, standby);
     world.start_daemon();
     standby.start_daemon();
     world.event("PeerServiceFound");

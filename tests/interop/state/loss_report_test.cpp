@@ -84,7 +84,7 @@ TEST_CASE("a table that lacks unknown keys stays incomplete until the operator d
     CHECK_FALSE(is_incomplete(world));
     CHECK(kept_samples(world, "table") == 2);
     CHECK_THAT(run_tool(world, {"dismiss", "table"}),
-               Catch::Contains("no such topic is incomplete"));
+               Catch::Contains("no such topic has anything to dismiss"));
 }
 
 TEST_CASE("a history without a key is complete again when newer values fill its depth") {

@@ -107,6 +107,9 @@ class Player {
             std::filesystem::copy(world(0).directory() / "durabilityd.yaml",
                                   folder,
                                   std::filesystem::copy_options::overwrite_existing);
+        if (daemon == 0 && story_.has_two_daemons)
+            std::ofstream(folder / "durabilityd.yaml", std::ios::app)
+                << "redundancy: { members: [first, second] }\n";
         if (story_.scenario.topic.has_rule) {
             std::ofstream(folder / "conf.d" / "story.yaml")
                 << fmt::format("topics: [{{topic: {}, serve: transient_local{}}}]\n",

@@ -84,7 +84,7 @@ TEST_CASE("a state that is replaced while the disk refuses writes becomes a vers
 }
 
 TEST_CASE("at a size limit an import is refused, and a lost version needs attention") {
-    World world("", "limits: { total_bytes_disk: 1MiB }\n");
+    World world("  - { topic: Table }\n", "limits: { total_bytes_disk: 1MiB }\n");
     world.start_daemon();
     const std::string file = (world.directory() / "small.mcap").string();
     edit_and_await_exit(world, {"write 0 3 1"});

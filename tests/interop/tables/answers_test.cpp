@@ -26,7 +26,7 @@ TEST_CASE("a table beyond 10,000 rows is kept whole", "[cpu:100]") {
 }
 
 TEST_CASE("at a limit of the store a table loses no row, and the wait fails") {
-    World world("", "limits: { total_samples: 20 }\n");
+    World world(keep_rule, "limits: { total_samples: 20 }\n");
     world.start_daemon();
     TableProgram writer(world, cyclone, "writer", {});
     REQUIRE(writer.edit({"write 0 20 1"}) == "ok");

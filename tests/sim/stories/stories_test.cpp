@@ -22,6 +22,7 @@ class Player {
     Player(const stories::Story& story, bool closes_ports)
         : stage_{story, World(story.scenario.seed)}, random_(~story.scenario.seed) {
         world_.use_hosts(2);
+        world_.set_size = 2;
         world_.reports_unreachable = closes_ports;
         world_.config = config_of(story.scenario);
         world_.applications_describe_types = story.scenario.topic.keys > 0;

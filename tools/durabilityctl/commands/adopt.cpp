@@ -34,7 +34,7 @@ Outcome run_adopt(const Arguments& arguments) {
 Outcome run_dismiss(const Arguments& arguments) {
     return overrule(arguments,
                     control::Command::dismiss,
-                    "is no longer reported as incomplete; its stored samples are unchanged");
+                    "no longer needs attention for past events; its stored samples are unchanged");
 }
 
 }  // namespace durability::ctl

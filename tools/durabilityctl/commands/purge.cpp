@@ -151,7 +151,7 @@ std::string kept_pins_line(const Arguments& arguments, const PurgeOutcome& outco
                        outcome.kept_pins == 1 ? "s" : "");
 }
 
-// Whether durability-fleet passes the purge on, and whether other daemons keep their copies.
+// Whether durability-fleet or the daemon passes the purge on.
 std::string other_hosts_lines(const Arguments& arguments, const PurgeOutcome& outcome) {
     if (outcome.samples == 0 || !arguments.state_dir.empty()) return "";
     const auto reply =
@@ -167,10 +167,12 @@ std::string other_hosts_lines(const Arguments& arguments, const PurgeOutcome& ou
     std::string lines;
     for (const DomainStatus& domain : reply->data.domains) {
         for (const OtherDaemonStatus& other : domain.other_daemons) {
-            if (std::ranges::count(other.declined_topics, arguments.words.front()) == 0)
-                lines += fmt::format(
-                    "The daemon on {} may have copies, which can return. Purge them there too.\n",
-                    printable(other.host));
+            if (other.state == SyncState::unrelated ||
+                std::ranges::count(other.declined_topics, arguments.words.front()) > 0)
+                continue;
+            lines += fmt::format("The purge also reaches the member {}{}.\n",
+                                 printable(other.name),
+                                 other.state == SyncState::unreachable ? ", when it is back" : "");
         }
     }
     return lines;

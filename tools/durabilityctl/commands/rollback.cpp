@@ -1,6 +1,7 @@
 // durabilityctl rollback TOPIC [N]
 #include "durabilityctl/commands/options.hpp"
 #include "durabilityctl/formats/output.hpp"
+#include "durabilityctl/sources/ros_environment.hpp"
 #include "durabilityctl/sources/source.hpp"
 #include "durabilityctl/sources/topic_sources.hpp"
 #include "durabilityctl/transfer/private_daemon.hpp"
@@ -63,8 +64,10 @@ Outcome roll_back(const Arguments& arguments,
                   const TopicVersion& version,
                   ContentSource& content) {
     const std::string name = people_name(history.topic);
-    const PutOptions options{
-        PutMode::exact, fmt::format("rollback to version {}", version.number), arguments.dry_run};
+    const PutOptions options{PutMode::exact,
+                             fmt::format("rollback to version {}", version.number),
+                             arguments.dry_run,
+                             is_caller_confined()};
     const auto outcome = control::put(daemon, content, options);
     if (!outcome) return tl::unexpected(outcome.error());
     if (outcome->kind == PutOutcome::Kind::kept_local) {

@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <set>
 #include <thread>
 
 namespace durability::ctl {
@@ -20,21 +21,33 @@ namespace {
 
 constexpr Duration sync_interval = std::chrono::milliseconds{200};
 
-// Empty: the domain has `wanted` other daemons that have caught up.
-std::string why_not_synced(const DomainStatus& domain, std::size_t wanted) {
-    std::size_t ready = 0;
+// Empty: `count` other members of the domain have caught up, or all if it is 0.
+Result<std::string> why_not_synced(const DomainStatus& domain, std::size_t count) {
+    std::set<std::string> members;
+    std::set<std::string> ready;
     std::string others;
     for (const OtherDaemonStatus& other : domain.other_daemons) {
+        if (other.state == SyncState::unrelated) continue;
+        members.insert(other.name);
         if (other.state == SyncState::caught_up) {
-            ++ready;
+            ready.insert(other.name);
         } else {
             others +=
                 fmt::format("; the daemon on {} {}", printable(other.host), describe(other.state));
         }
     }
-    if (ready >= wanted) return {};
+    if (members.size() < std::max<std::size_t>(count, 1)) {
+        return fail(
+            Errc::configuration,
+            fmt::format("the configuration names {}; list the daemons that belong together "
+                        "on each of them, as in 'redundancy: {{ members: [alpha, beta] }}'",
+                        members.empty() ? "no other member"
+                                        : "only " + counted(members.size(), "other member")));
+    }
+    const std::size_t wanted = count == 0 ? members.size() : count;
+    if (ready.size() >= wanted) return std::string();
     return fmt::format("{} of {} in domain {} caught up{}",
-                       ready,
+                       ready.size(),
                        counted(wanted, "other daemon"),
                        domain.domain,
                        others);
@@ -71,7 +84,8 @@ Result<std::string> ask_sync_state(const Arguments& arguments,
     for (const DomainStatus& domain : reply->data.domains) {
         if (arguments.domain >= 0 && std::cmp_not_equal(domain.domain, arguments.domain)) continue;
         is_served = true;
-        if (std::string reason = why_not_synced(domain, wanted); !reason.empty()) return reason;
+        if (auto reason = why_not_synced(domain, wanted); !reason || !reason->empty())
+            return reason;
         std::ranges::move(warnings_of(domain), std::back_inserter(warnings));
     }
     for (const std::string& warning : warnings)
@@ -84,7 +98,7 @@ Result<std::string> ask_sync_state(const Arguments& arguments,
 }  // namespace
 
 Outcome run_sync(const Arguments& arguments) {
-    std::size_t wanted = 1;
+    std::size_t wanted = 0;
     if (!arguments.words.empty()) {
         const std::string& typed = arguments.words.front();
         const auto [end, error] =

@@ -6,7 +6,6 @@
 
 #include "base/clock.hpp"
 #include "base/text.hpp"
-#include "config/ros_discovery.hpp"
 #include "control/client.hpp"
 #include "control/transfer_client.hpp"
 
@@ -19,12 +18,6 @@ namespace durability::ctl {
 namespace {
 
 constexpr Duration wait_interval = std::chrono::milliseconds{200};
-
-// Whether the nodes that the caller starts next are confined to localhost.
-bool is_caller_confined() {
-    const auto nodes = config::discovery_of(read_ros_environment());
-    return nodes && nodes->localhost_only && nodes->peers.empty() && nodes->servers.empty();
-}
 
 Availability availability_of(const TopicStatus& group, bool is_confined) {
     if (group.availability != Availability::unknown)

@@ -2,6 +2,8 @@
 
 #include "state/schema/message_files.hpp"
 
+#include "config/ros_discovery.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -107,6 +109,11 @@ std::string callers_variable(std::string_view name) {
     if (name == workspace_variable) environment.merge(environment_before_sudo());
     const auto found = environment.find(name);
     return found == environment.end() ? std::string() : found->second.value;
+}
+
+bool is_caller_confined() {
+    const auto nodes = config::discovery_of(read_ros_environment());
+    return nodes && nodes->localhost_only && nodes->peers.empty() && nodes->servers.empty();
 }
 
 std::vector<std::string> callers_packages() {

@@ -22,6 +22,9 @@ using config::RosVariable;
 // One of the ROS 2 variables, or AMENT_PREFIX_PATH; empty if it is not set.
 [[nodiscard]] std::string callers_variable(std::string_view name);
 
+// Whether the nodes that the caller starts next are confined to localhost.
+[[nodiscard]] bool is_caller_confined();
+
 // The folders in which the caller's ROS 2 packages are installed, the first choice first.
 [[nodiscard]] std::vector<std::string> callers_packages();
 

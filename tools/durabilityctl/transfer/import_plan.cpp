@@ -3,6 +3,7 @@
 #include "durabilityctl/formats/moment.hpp"
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/sources/nav2_release.hpp"
+#include "durabilityctl/sources/ros_environment.hpp"
 #include "durabilityctl/sources/source.hpp"
 #include "durabilityctl/transfer/topic_choice.hpp"
 #include "durabilityctl/views/overview.hpp"
@@ -117,7 +118,8 @@ ImportPlan::ImportPlan(const Arguments& arguments)
       shows_progress_(arguments.progress),
       options_{PutMode::replace,
                fmt::format("{} {}", command_, printable(last_name_in(path_), 100)),
-               arguments.dry_run} {}
+               arguments.dry_run,
+               is_caller_confined()} {}
 
 Result<ImportPlan> ImportPlan::make(const Arguments& arguments,
                                     bool takes_secured,
