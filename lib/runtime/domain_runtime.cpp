@@ -3,6 +3,7 @@
 #include "types/value_digest.hpp"
 
 #include "base/clock.hpp"
+#include "base/host_name.hpp"
 #include "model/member_names.hpp"
 #include "runtime/boot_marker.hpp"
 #include "runtime/host_facts.hpp"
@@ -27,12 +28,6 @@ std::span<const service::Side> sides_of(std::size_t participant) {
     static constexpr std::array both{service::Side::ingest, service::Side::replay};
     if (participant == net::all_participants) return both;
     return std::span<const service::Side>(both).subspan(participant, 1);
-}
-
-std::string host_name() {
-    std::array<char, 256> name{};
-    if (::gethostname(name.data(), name.size() - 1) != 0) return "unknown";
-    return name.data();
 }
 
 std::chrono::steady_clock::time_point to_steady(MonoTime time) {

@@ -6,7 +6,7 @@
 #include "service/domain_service.hpp"
 #include "service/report/backup_watch.hpp"
 #include "service/report/naming.hpp"
-#include "service/topics/put_confinement.hpp"
+#include "service/report/put_confinement.hpp"
 #include "service/topics/put_handler.hpp"
 
 #include <fmt/format.h>

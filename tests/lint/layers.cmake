@@ -21,7 +21,7 @@ set(may_exchange model base)
 set(may_state exchange control store config types wire model base)
 set(may_daemon runtime security net control config model base)
 set(may_durabilityctl state store config control exchange types wire model base)
-set(may_fleet state config control exchange types model base)
+set(may_fleet state security config control exchange types model base)
 # The library durability_ctl_caller, which both programs link.
 set(shared_with_fleet "\"durabilityctl/sources/(child_program|ros_environment)\\.hpp\"")
 set(layers base model wire types rtps discovery security participant store config service net runtime control exchange

@@ -3,6 +3,7 @@
 #include "durabilityctl/sources/config_file.hpp"
 #include "durabilityctl/sources/source.hpp"
 
+#include "base/host_name.hpp"
 #include "base/quoting.hpp"
 #include "base/text.hpp"
 #include "config/default_file.hpp"
@@ -10,10 +11,6 @@
 #include "config/loader.hpp"
 #include "model/member_names.hpp"
 
-// Boost 1.74 needs it before Asio in C++20.
-#include <utility>
-//
-#include <boost/asio/ip/host_name.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -57,7 +54,7 @@ Outcome run_remove_member(const Arguments& arguments) {
     if (!loaded)
         return fail(Errc::configuration,
                     "the configuration is invalid:\n" + config::to_text(loaded.error()));
-    Membership own = membership_of(loaded->config, boost::asio::ip::host_name());
+    Membership own = membership_of(loaded->config, host_name());
     const std::string name = daemon_name(arguments.words.front());
     const auto members = members_without(loaded->config, own, name, file);
     if (!members) return tl::unexpected(members.error());

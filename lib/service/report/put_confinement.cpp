@@ -1,4 +1,4 @@
-#include "service/topics/put_confinement.hpp"
+#include "service/report/put_confinement.hpp"
 
 #include "service/peers/peer_services.hpp"
 #include "service/ros/ros_graph.hpp"
