@@ -83,6 +83,8 @@ TEST_CASE(
     "members: a value that a member never had does not return after its dispose has expired") {
     TableWorld world(1, 2);
     const bool is_log = GENERATE(false, true);
+    const std::size_t restarts = GENERATE(1U, 2U);
+    CAPTURE(is_log, restarts);
     if (is_log) world.config.default_contract.history = ContractHistory::keep_all;
     world.config.default_contract.cleanup_delay = 300s;
     world.start_daemon(0);
@@ -95,10 +97,11 @@ TEST_CASE(
     world.start_daemon(0);
     REQUIRE(world.sync(0));
     world.run(70s);
-    // Either restart makes member 1 fetch everything again.
-    const std::size_t restarted = is_log ? 0 : 1;
-    world.end_daemon(Ending::stopped, restarted);
-    world.start_daemon(restarted);
+    // Member 0 then sends everything again. Member 1 forgets what has expired if it restarts too.
+    for (std::size_t restarted = 0; restarted < restarts; ++restarted)
+        world.end_daemon(Ending::stopped, restarted);
+    for (std::size_t restarted = 0; restarted < restarts; ++restarted)
+        world.start_daemon(restarted);
     REQUIRE(world.sync(1));
     CHECK(world.stored(1) == world.truth);
 }
