@@ -140,9 +140,7 @@ void SourceTable::on_group_opened(ServedGroup& group, const store::OpenedGroup& 
         life.topic = group.meta.key.topic;
         if (group.returning.contains(source)) note_downtime(life, group.meta.key);
     }
-    for (const store::KnownWriter& writer : stored.writers) {
-        if (writer.retained == 0) on_emptied(writer.source_writer);
-    }
+    note_emptied(stored);
     changes_.topics.insert(group.meta.key.topic);
 }
 
@@ -426,6 +424,12 @@ bool SourceTable::on_imported(const Guid& source, Arrival through) {
     lives_.at(source).imported_through = through;
     save_import(context_, source, through);
     return true;
+}
+
+void SourceTable::note_emptied(const store::OpenedGroup& stored) {
+    for (const store::KnownWriter& writer : stored.writers) {
+        if (writer.retained == 0) on_emptied(writer.source_writer);
+    }
 }
 
 void SourceTable::on_emptied(const Guid& source) {

@@ -227,6 +227,7 @@ class SourceTable {
     [[nodiscard]] const Changes& changes() const { return changes_; }
 
   private:
+    void note_emptied(const store::OpenedGroup& stored);
     // Creates the row if the source has none.
     PublisherLife& row(const Guid& source);
     void update(const Guid& source, const Change& change);

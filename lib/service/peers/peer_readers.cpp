@@ -146,6 +146,14 @@ Precedence PeerServices::judge(const ServedGroup& group,
     return judge_precedence(question, now);
 }
 
+bool PeerServices::answers_first(const Peer& peer,
+                                 const discovery::EndpointData& reader,
+                                 Lead lead) const {
+    const bool goes_first = lead == Lead::theirs || (lead == Lead::by_rank && outranks_us(peer));
+    return goes_first && matches(peer, reader) &&
+           (!peer.said.knows || peer.said.knows->contains(reader.guid.prefix));
+}
+
 PeerServices::Objection PeerServices::objection_to(const discovery::EndpointData& reader,
                                                    const Location& location) {
     const std::string& topic = reader.topic;
@@ -168,11 +176,7 @@ PeerServices::Objection PeerServices::objection_to(const discovery::EndpointData
                 objection.daemons.push_back(prefix);
         }
         if (!has_samples && peer.said.keeps.contains(topic)) objection.is_lasting = true;
-        const bool goes_first =
-            lead == Lead::theirs || (lead == Lead::by_rank && outranks_us(peer));
-        if (goes_first && matches(peer, reader) &&
-            (!peer.said.knows || peer.said.knows->contains(reader.guid.prefix)))
-            objection.daemons.push_back(prefix);
+        if (answers_first(peer, reader, lead)) objection.daemons.push_back(prefix);
     }
     if (is_deferred && !is_keeper_there) deferrals_.on_refused(topic);
     return objection;

@@ -119,6 +119,9 @@ class PeerServices {
     [[nodiscard]] Lead lead_of(const Peer& peer,
                                const std::string& topic,
                                const Location& reader) const;
+    [[nodiscard]] bool answers_first(const Peer& peer,
+                                     const discovery::EndpointData& reader,
+                                     Lead lead) const;
     // Whether that daemon, or a member of its set, is on the reader's host.
     [[nodiscard]] bool is_set_near(const Membership& set, const Location& reader) const;
     [[nodiscard]] bool is_unrelated(const Peer& peer) const {

@@ -97,12 +97,12 @@ void Replication::on_disposes_held(const store::DisposesHeld& held) {
 
 void Replication::release_disposes() {
     std::erase_if(held_, [this](const auto& entry) {
-        const auto& [group, held] = entry;
+        const HeldDisposes& held = entry.second;
         const auto lacks = [&](const auto& member) {
             return member.second.caught_up_with < held.change;
         };
         if (std::ranges::any_of(members_, lacks)) return false;
-        parts_.context.commands.emplace_back(store::ReleaseDisposes{group, held.through});
+        parts_.context.commands.emplace_back(store::ReleaseDisposes{entry.first, held.through});
         return true;
     });
 }

@@ -94,14 +94,11 @@ void Succession::settle_kept_map(ServedGroup& group) {
     const std::set<Guid> others = map_sources(group);
     std::vector<const PublisherLife*> rivals;
     for (const Guid& source : others) {
-        if (sources_.contains(source) && !sources_.of(source).is_stranger)
-            rivals.push_back(&sources_.life_of(source));
+        if (takes_part(source)) rivals.push_back(&sources_.life_of(source));
     }
     std::vector<Guid> replaced;
     for (const Guid& source : group.authors) {
-        if (!sources_.contains(source) || group.is_relayed(source) ||
-            sources_.of(source).is_stranger)
-            continue;
+        if (!takes_part(source) || group.is_relayed(source)) continue;
         const PublisherLife& life = sources_.life_of(source);
         if (must_prove_life(life, rivals)) sources_.probe(source);
         if (is_map_replaced(life, rivals) || is_succeeded(life, rivals, true))
@@ -125,7 +122,7 @@ void Succession::settle_nodes(ServedGroup& group) {
     std::vector<Guid> succeeded;
     std::vector<Guid> outdated;  // also by another node, whose samples are kept beside theirs
     for (const Guid& source : group.authors) {
-        if (!sources_.contains(source) || sources_.of(source).is_stranger) continue;
+        if (!takes_part(source)) continue;
         const PublisherLife& life = sources_.life_of(source);
         // Against a confined successor, is_succeeded() also needs the older values.
         const bool needs_all = changed.contains(&life) || !life.publisher.frames.empty() ||

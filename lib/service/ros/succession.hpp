@@ -42,6 +42,10 @@ class Succession {
     void settle(ServedGroup& group);
 
   private:
+    // A stranger succeeds no publisher, and none succeeds it.
+    [[nodiscard]] bool takes_part(const Guid& source) const {
+        return sources_.contains(source) && !sources_.of(source).is_stranger;
+    }
     void settle_covered_map(ServedGroup& group);
     void settle_kept_map(ServedGroup& group);
     // Makes a version of the map of each stranger that has ended, and purges it.
