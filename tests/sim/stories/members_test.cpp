@@ -83,8 +83,9 @@ TEST_CASE(
     "members: a value that a member never had does not return after its dispose has expired") {
     TableWorld world(1, 2);
     const bool is_log = GENERATE(false, true);
-    const std::size_t restarts = GENERATE(1U, 2U);
-    CAPTURE(is_log, restarts);
+    using Members = std::vector<std::size_t>;
+    const Members restarted = GENERATE(Members{0}, Members{1}, Members{0, 1});
+    CAPTURE(is_log, restarted);
     if (is_log) world.config.default_contract.history = ContractHistory::keep_all;
     world.config.default_contract.cleanup_delay = 300s;
     world.start_daemon(0);
@@ -97,11 +98,11 @@ TEST_CASE(
     world.start_daemon(0);
     REQUIRE(world.sync(0));
     world.run(70s);
-    // Member 0 then sends everything again. Member 1 forgets what has expired if it restarts too.
-    for (std::size_t restarted = 0; restarted < restarts; ++restarted)
-        world.end_daemon(Ending::stopped, restarted);
-    for (std::size_t restarted = 0; restarted < restarts; ++restarted)
-        world.start_daemon(restarted);
+    // After a restart, member 0 sends everything again, and member 1 forgets what has expired.
+    for (const std::size_t member : restarted)
+        world.end_daemon(Ending::stopped, member);
+    for (const std::size_t member : restarted)
+        world.start_daemon(member);
     REQUIRE(world.sync(1));
     CHECK(world.stored(1) == world.truth);
 }

@@ -52,8 +52,8 @@ Verdict judge(const store::ListedSample& sample, const Round& round) {
     // Another daemon would take the sample for the one that has its sequence number now.
     if (input.rule.is_for_daemon && sample.arrival <= writer.restarted_after)
         return Verdict::superseded;
-    // A member may have expired that dispose, and would not take it again.
-    if (round.precedes_held_dispose(sample)) return Verdict::superseded;
+    // A member takes no dispose twice, so an older value would revive an expired instance there.
+    if (round.precedes_known_dispose(sample)) return Verdict::superseded;
 
     // 3. Does a live writer send it? The daemon encodes another vendor's operation again, unless a
     // later sample has replaced it.

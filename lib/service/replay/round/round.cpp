@@ -39,7 +39,7 @@ void Round::survey(std::span<const store::ListedSample> page, bool is_own) {
                           input_.has_misread_writer();
     for (const store::ListedSample& sample : page) {
         count_stored(sample, is_own);
-        if (is_own) note_held_dispose(sample);
+        if (is_own) note_known_dispose(sample);
         if (is_own && input_.is_requested && is_value(sample)) contested_.survey(sample, input_);
         const Guid& source = sample.id.writer;
         if (!compares || is_postponed(source)) continue;
@@ -56,7 +56,7 @@ void Round::survey(std::span<const store::ListedSample> page, bool is_own) {
     }
 }
 
-void Round::note_held_dispose(const store::ListedSample& sample) {
+void Round::note_known_dispose(const store::ListedSample& sample) {
     if (!input_.is_for_daemon_with_samples() || sample.instance == 0 ||
         sample.instance == store::unkeyed_instance)
         return;
@@ -64,12 +64,12 @@ void Round::note_held_dispose(const store::ListedSample& sample) {
         sample.lifecycle == Lifecycle::dispose || sample.lifecycle == Lifecycle::dispose_unregister;
     const SequenceNumber number = sample.id.number;
     if (is_dispose && input_.reader.held.contains(sample.id.writer, {number, number}))
-        held_disposes_[sample.instance] = sample.arrival;
+        known_disposes_[sample.instance] = sample.arrival;
 }
 
-bool Round::precedes_held_dispose(const store::ListedSample& sample) const {
-    const auto dispose = held_disposes_.find(sample.instance);
-    return dispose != held_disposes_.end() && sample.arrival < dispose->second;
+bool Round::precedes_known_dispose(const store::ListedSample& sample) const {
+    const auto dispose = known_disposes_.find(sample.instance);
+    return dispose != known_disposes_.end() && sample.arrival < dispose->second;
 }
 
 void Round::note_value(const store::ListedSample& sample) {

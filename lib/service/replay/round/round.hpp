@@ -36,7 +36,7 @@ class Round {
         last_arrived_.clear();
         misread_disposes_ = {};
         disposed_.clear();
-        held_disposes_.clear();
+        known_disposes_.clear();
         chosen_.clear();
     }
 
@@ -89,7 +89,7 @@ class Round {
         return disposed_.contains(instance);
     }
     // Whether a member has had a later dispose of the sample's instance.
-    [[nodiscard]] bool precedes_held_dispose(const store::ListedSample& sample) const;
+    [[nodiscard]] bool precedes_known_dispose(const store::ListedSample& sample) const;
     // Whether the store has added the sample at the deletion of its writer.
     [[nodiscard]] bool is_autodispose(const store::ListedSample& sample) const;
     // Whether the round knows a newer value of the sample's instance.
@@ -119,7 +119,7 @@ class Round {
 
   private:
     void count_stored(const store::ListedSample& sample, bool is_own);
-    void note_held_dispose(const store::ListedSample& sample);
+    void note_known_dispose(const store::ListedSample& sample);
     void note_value(const store::ListedSample& sample);
     void note_replayed(const store::ListedSample& sample);
     void note_numbering(const store::ListedSample& sample);
@@ -139,7 +139,7 @@ class Round {
     NewestValues newest_;
     std::set<std::uint64_t> disposed_;  // see has_dispose()
     // By instance, the arrival of the last dispose whose number a member knows.
-    std::map<std::uint64_t, Arrival> held_disposes_;
+    std::map<std::uint64_t, Arrival> known_disposes_;
     ContestedValues contested_;
     std::map<Guid, HeldSamples> held_;             // of RoundInput::sparse_writers
     std::map<Guid, std::int64_t> stored_of_held_;  // by source; see WriterShare::held
