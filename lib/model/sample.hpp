@@ -56,6 +56,9 @@ enum class Lifecycle : std::uint8_t {
     unregister = 2,
     dispose_unregister = 3
 };
+[[nodiscard]] constexpr bool disposes(Lifecycle lifecycle) {
+    return lifecycle == Lifecycle::dispose || lifecycle == Lifecycle::dispose_unregister;
+}
 
 // What the serialized payload of a sample holds.
 enum class PayloadKind : std::uint8_t {

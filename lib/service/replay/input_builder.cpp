@@ -226,6 +226,8 @@ void add_request(const ReaderScope& scope, RoundInput& input) {
     if (!input.is_requested || !reader.asked) return;
     input.reader.missing.add(ArrivalRange{1, store::max_arrival - 1});
     input.reader.held = reader.asked->request.held;
+    input.may_know_disposes =
+        reader.is_daemon() && scope.group.meta.key.keyed && !input.reader.held.ranges.empty();
     input.is_resend_only = false;
     input.gaps = {.evicts = input.gaps.evicts};
     for (auto& [source, share] : input.shares) {

@@ -132,7 +132,7 @@ class ImaginaryReader {
                     std::vector<store::ListedSample>& values) const {
         const Guid& source = writer.source_writer;
         for (const auto& sample : writer.newest.compared) {
-            if (!sample.is_dispose()) values.push_back(listed(source, sample));
+            if (!disposes(sample.lifecycle)) values.push_back(listed(source, sample));
         }
         if (!writer.newest.value || !writer.newest.compared.empty()) return;
         values.push_back(listed(source, *writer.newest.value));

@@ -19,10 +19,6 @@ struct NewestSamples {
         Lifecycle lifecycle{Lifecycle::data};
         std::uint64_t instance{0};
         WallTime expires{WallTime::max()};  // by its LIFESPAN; the store's own time may lag
-
-        [[nodiscard]] bool is_dispose() const {
-            return lifecycle == Lifecycle::dispose || lifecycle == Lifecycle::dispose_unregister;
-        }
     };
     // The newest value that has neither expired nor been disposed.
     std::optional<Sample> value{};

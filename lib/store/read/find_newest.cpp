@@ -112,7 +112,7 @@ void compare_writers(const StoreContext& store, const std::vector<GroupStatus*>&
     for (NewestSamples* writer : writers) {
         Arrival unshared = 0;
         for (const NewestSamples::Sample& sample : writer->compared) {
-            if (only_writer.at(sample.instance) != nullptr && !sample.is_dispose())
+            if (only_writer.at(sample.instance) != nullptr && !disposes(sample.lifecycle))
                 unshared = sample.arrival;
         }
         std::erase_if(writer->compared, [&](const NewestSamples::Sample& sample) {

@@ -57,13 +57,9 @@ void Round::survey(std::span<const store::ListedSample> page, bool is_own) {
 }
 
 void Round::note_known_dispose(const store::ListedSample& sample) {
-    if (!input_.is_for_daemon_with_samples() || sample.instance == 0 ||
-        sample.instance == store::unkeyed_instance)
-        return;
-    const bool is_dispose =
-        sample.lifecycle == Lifecycle::dispose || sample.lifecycle == Lifecycle::dispose_unregister;
+    if (!input_.may_know_disposes || sample.instance == 0 || !disposes(sample.lifecycle)) return;
     const SequenceNumber number = sample.id.number;
-    if (is_dispose && input_.reader.held.contains(sample.id.writer, {number, number}))
+    if (input_.reader.held.contains(sample.id.writer, {number, number}))
         known_disposes_[sample.instance] = sample.arrival;
 }
 

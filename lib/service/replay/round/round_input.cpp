@@ -70,7 +70,7 @@ bool RoundInput::needs_survey() const {
     if (ends_with_repeats() || may_have_crossed_values() || !reader.doubts.order.empty() ||
         !sparse_writers.empty() || !moved.empty() || gaps.has_lost_values() ||
         gaps.unheard_after != 0 || has_contested_disposes() || !reader.contested.empty() ||
-        reader.contestable_through != 0 || has_heard_rivals() || is_for_daemon_with_samples())
+        reader.contestable_through != 0 || has_heard_rivals() || may_know_disposes)
         return true;
     return has_misread_writer() ||
            (rule.drops_older() &&

@@ -158,6 +158,8 @@ struct RoundInput {
     // would get it too.
     bool repeats_at_once{false};
     bool is_requested{false};  // see HistoryRequest
+    // The reader is a member that has had samples of this keyed topic.
+    bool may_know_disposes{false};
 
     [[nodiscard]] const WriterState& writer(const Guid& source) const;
     // Null: no live writer sends samples of the source.
@@ -177,9 +179,6 @@ struct RoundInput {
     [[nodiscard]] bool has_contested_disposes() const;
     // Whether the reader misreads the operations of a live writer.
     [[nodiscard]] bool has_misread_writer() const;
-    [[nodiscard]] bool is_for_daemon_with_samples() const {
-        return rule.is_for_daemon && !reader.held.ranges.empty();
-    }
     // Whether a verdict can depend on other samples, which Round::survey() must then see first.
     [[nodiscard]] bool needs_survey() const;
     // Whether all samples of a run (store::ListedSample::run) within `span` get the same verdict.
