@@ -77,7 +77,7 @@ PeerClaim PeerServices::claim_of(const Peer& peer,
     claim.confirmed = peer.confirmed;
     claim.heard = peer.heard;
     claim.matches = matches(peer, reader);
-    claim.knows = !peer.said.knows || peer.said.knows->contains(reader.guid.prefix);
+    claim.knows = peer.may_know(reader.guid.prefix);
     claim.decided_by =
         after(std::max(appeared, peer.turn_since), std::max(window(), Timing::peer_announcement));
     claim.takes = peer.said.takes.contains(reader.guid.prefix);
@@ -150,8 +150,7 @@ bool PeerServices::answers_first(const Peer& peer,
                                  const discovery::EndpointData& reader,
                                  Lead lead) const {
     const bool goes_first = lead == Lead::theirs || (lead == Lead::by_rank && outranks_us(peer));
-    return goes_first && matches(peer, reader) &&
-           (!peer.said.knows || peer.said.knows->contains(reader.guid.prefix));
+    return goes_first && matches(peer, reader) && peer.may_know(reader.guid.prefix);
 }
 
 PeerServices::Objection PeerServices::objection_to(const discovery::EndpointData& reader,

@@ -106,6 +106,10 @@ class PeerServices {
         Marks claims_seen;  // by Deferrals, since it was met
         std::map<GuidPrefix, MonoTime> yields_seen;
         std::map<std::string, std::set<Guid>> writers;  // by topic
+        // A daemon that announces no list may know any participant.
+        [[nodiscard]] bool may_know(const GuidPrefix& participant) const {
+            return !said.knows || said.knows->contains(participant);
+        }
         [[nodiscard]] ServiceRank rank() const {
             return {said.priority, prefix, !said.membership.others.empty()};
         }
