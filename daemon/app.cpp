@@ -4,7 +4,6 @@
 #include "base/advice.hpp"
 #include "base/clock.hpp"
 #include "base/replace_file.hpp"
-#include "config/deprecated.hpp"
 #include "config/installed_sources.hpp"
 #include "control/metrics.hpp"
 #include "daemon/command_handlers.hpp"
@@ -272,7 +271,6 @@ void App::write_metrics() {
     metrics_file_ = std::make_unique<MetricsFile>(
         runtime_->context(),
         path,
-        config::legacy_settings(loaded_.config).metrics_interval,
         [this](auto done) { with_metrics(control::MetricsFormat::prometheus, std::move(done)); },
         [this, path](const Error& error) {
             Event event;

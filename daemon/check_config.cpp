@@ -5,7 +5,6 @@
 
 #include "base/exact_pattern.hpp"
 #include "base/text.hpp"
-#include "config/deprecated.hpp"
 #include "config/keystore_access.hpp"
 #include "config/schema.hpp"
 #include "model/ros_names.hpp"
@@ -47,27 +46,13 @@ std::string to_ros(std::string_view path, TopicRule& rule) {
     return "; in DDS " + std::exchange(name, *std::move(ros));
 }
 
-// All options, and the deprecated ones that were given, each at the end of its section.
-std::vector<Option> printed_options(const config::Loaded& loaded) {
-    std::vector<Option> rows(config::options().begin(), config::options().end());
-    for (const Option& old : config::deprecated_options()) {
-        if (!loaded.origins.contains(old.path)) continue;
-        const auto section = old.path.substr(0, old.path.find('.') + 1);
-        const auto last = std::find_if(rows.rbegin(), rows.rend(), [&](const Option& row) {
-            return row.path.starts_with(section);
-        });
-        rows.insert(last == rows.rend() ? rows.end() : last.base(), old);
-    }
-    return rows;
-}
-
 // Prints the rows of the table in order, opening a section where one begins.
 class Printer {
   public:
     explicit Printer(const config::Loaded& loaded) : loaded_(loaded), config_(loaded.config) {}
 
     std::string print() {
-        for (const Option& option : printed_options(loaded_)) {
+        for (const Option& option : config::options()) {
             const std::string_view list = config::list_of(option);
             if (list.empty())
                 row(option, option.path, std::string(option.path), Target{&config_, nullptr}, 0);

@@ -1,6 +1,5 @@
 #include "config/difference.hpp"
 
-#include "config/deprecated.hpp"
 #include "config/schema.hpp"
 #include "model/access_list.hpp"
 
@@ -76,10 +75,9 @@ void note(const Option& option, Target running, Target wanted, std::string name,
     changes.push_back(std::move(change));
 }
 
-// The options outside lists, deprecated ones included.
+// The options outside lists.
 std::vector<Option> global_options() {
     std::vector<Option> result(options().begin(), options().end());
-    result.insert(result.end(), deprecated_options().begin(), deprecated_options().end());
     std::erase_if(result, [](const Option& option) { return !list_of(option).empty(); });
     return result;
 }

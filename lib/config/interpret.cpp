@@ -3,7 +3,6 @@
 #include "types/key_plan.hpp"
 
 #include "base/text.hpp"
-#include "config/deprecated.hpp"
 #include "config/quantity.hpp"
 #include "model/cover_rule.hpp"
 #include "model/ros_names.hpp"
@@ -12,7 +11,6 @@
 
 #include <algorithm>
 #include <array>
-#include <set>
 #include <span>
 
 namespace durability::config {
@@ -81,11 +79,6 @@ class Interpreter {
                const std::string& schema,
                const std::string& shown,
                Target target);
-    void deprecated(const Option& option,
-                    const Node& key,
-                    const Node& node,
-                    const std::string& shown,
-                    Target target);
     bool scalar(const Option& option, const Node& node, const std::string& shown, Slot slot);
     void unknown(const Node& key,
                  const Node& node,
@@ -116,7 +109,6 @@ class Interpreter {
     const Document& document_;
     Loaded& loaded_;
     std::vector<Problem>& problems_;
-    std::set<std::string> warned_;  // deprecated names: one warning for each in a file
 };
 
 void Interpreter::root(Contents contents) {
@@ -167,10 +159,8 @@ void Interpreter::entry(const Node& key,
     if (name.find('[') != std::string::npos) return unknown(key, value_node, schema, shown);
     if (path == "topics") return rules(value_node);
     if (path == "access") return access(value_node);
-    if (const Option* old = find_deprecated(path))
-        return deprecated(*old, key, value_node, shown_path, target);
     const Option* option = find_option(path);
-    if (option == nullptr && !is_section(path) && !is_deprecated_section(path)) {
+    if (option == nullptr && !is_section(path)) {
         if (path != "threads") return unknown(key, value_node, schema, shown);
         if (is_empty(value_node)) return;
         return report(key,
@@ -178,31 +168,8 @@ void Interpreter::entry(const Node& key,
                       "feature missing: real-time thread settings need a build with the CMake "
                       "option DURABILITYD_RT");
     }
-    if (const auto dot = name.find('.'); dot != std::string::npos && warned_.insert(path).second) {
-        warn(key,
-             shown_path,
-             "a name with a dot is deprecated",
-             fmt::format("write {}: {{ {}: ... }}", name.substr(0, dot), name.substr(dot + 1)));
-    }
     if (option == nullptr) return section(value_node, path, shown_path, target);
     value(*option, value_node, shown_path, target);
-}
-
-void Interpreter::deprecated(const Option& option,
-                             const Node& key,
-                             const Node& node,
-                             const std::string& shown,
-                             Target target) {
-    if (warned_.emplace(option.path).second)
-        warn(key, shown, "the option is deprecated", option.help);
-    if (is_empty(node)) return;
-    if (target.rule != nullptr && node.kind == Node::Kind::scalar) {
-        const std::string& name = node.scalar.text;
-        const auto problem =
-            option.type == Type::topic_pattern ? check_ros_topic(name) : check_ros_type(name);
-        if (problem) return report(node, shown, problem->message, problem->hint);
-    }
-    value(option, node, shown, target);
 }
 
 // False when the value is refused.
@@ -220,8 +187,6 @@ bool Interpreter::scalar(const Option& option,
     }
     if (!hint.empty() && !node.scalar.quoted)
         warn(node, shown, fmt::format("'{}' is taken literally", printable(text, 60)), hint);
-    if (option.type == Type::sync && lower_case(text) == "interval")
-        warn(node, shown, "'interval' is deprecated", "write the interval itself, such as 100ms");
     return true;
 }
 
@@ -374,19 +339,11 @@ void Interpreter::names(const Node& node, const std::string& shown, TopicRule& r
             return one.scalar.text == name;
         });
     };
-    if (!has("topic") && !has("ros_topic"))
+    if (!has("topic"))
         report(node, shown, "the rule has no topic", "topic: \"*\" means every topic");
-    for (const std::string name : {"topic", "type"}) {
-        const auto old = loaded_.origins.find(fmt::format("{}.ros_{}", shown, name));
-        if (old != loaded_.origins.end() &&
-            !loaded_.origins.emplace(join(shown, name), old->second).second)
-            report(
-                node, shown, fmt::format("{0} and ros_{0} are both given", name), "keep " + name);
-    }
     loaded_.spellings.push_back(rule.topic + " " + rule.type);
     if (!check_ros_topic(rule.topic)) rule.topic = dds_topic_of_ros(rule.topic);
     if (!check_ros_type(rule.type)) rule.type = dds_type_of_ros(rule.type);
-    // A rule with ros_topic gets its name later, and none of the defaults below.
     if (!ros_topic_of_dds(rule.topic)) return;
     // ROS 2 knows no stronger one: whoever names one of its topics means the latched ones.
     if (!has("serve")) rule.serve = ServeKind::transient_local;

@@ -79,7 +79,7 @@ class ListEditor {
 
     void locate(const ListEdit& edit) {
         const Node& root = document_.root;
-        // Also finds the deprecated spelling "network.peers: ...".
+        // Also finds the spelling "network.peers: ...".
         if (const auto entry = entry_named(root, edit.path)) return set_list(*entry, edit);
         const std::string list = written_value(edit);
         const std::size_t dot = edit.path.find('.');

@@ -3,7 +3,7 @@
 #include "base/regular_file.hpp"
 #include "base/text.hpp"
 #include "base/unique_fd.hpp"
-#include "config/deprecated.hpp"
+#include "config/derived_limits.hpp"
 #include "config/document.hpp"
 #include "config/encoding.hpp"
 #include "config/interpret.hpp"
@@ -218,8 +218,8 @@ void follow_nodes(const RosDiscovery& nodes,
 }
 
 tl::expected<Loaded, std::vector<Problem>> finish(Loaded loaded, std::vector<Problem> problems) {
-    translate_deprecated(loaded);
-    // A rule that keeps something must not reach further than it did in earlier releases.
+    derive_limits(loaded);
+    // Only an exclusion is widened: a rule that keeps something selects what it names.
     for (TopicRule& rule : loaded.config.topics) {
         if (rule.serve == ServeKind::never)
             rule.ros_alias = unwritten_ros_pattern(rule, loaded.config.topics);
@@ -312,8 +312,7 @@ Problem Loaded::problem(const std::string& path, std::string message, std::strin
 }
 
 std::string control_socket(const Config& config) {
-    const std::string socket = legacy_settings(config).control_socket;
-    return socket.starts_with("/") ? socket : config.store.runtime_directory + "/" + socket;
+    return config.store.runtime_directory + "/control.sock";
 }
 
 tl::expected<Loaded, std::vector<Problem>> load(const Sources& sources) {

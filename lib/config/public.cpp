@@ -1,7 +1,7 @@
 // include/durability/load_config.hpp: the loader and the schema for other programs.
 #include "types/key_plan.hpp"
 
-#include "config/deprecated.hpp"
+#include "config/derived_limits.hpp"
 #include "config/interpret.hpp"
 #include "config/loader.hpp"
 #include "config/schema.hpp"
@@ -101,14 +101,10 @@ bool is_known(const Option& option, const Slot& slot) {
 // Every value through the same check as one in a file, into a configuration that is thrown away.
 class ValueCheck {
   public:
-    explicit ValueCheck(const Config& config) : config_(config::translated(config)) {}
+    explicit ValueCheck(const Config& config) : config_(config::with_derived_limits(config)) {}
 
     std::vector<Problem> run() {
         for (const Option& option : config::options()) {
-            if (config::list_of(option).empty())
-                check(option, {&config_, nullptr}, std::string(option.path));
-        }
-        for (const Option& option : config::deprecated_options()) {
             if (config::list_of(option).empty())
                 check(option, {&config_, nullptr}, std::string(option.path));
         }
@@ -188,7 +184,7 @@ std::vector<ConfigProblem> check_config(const Config& config) {
     // What contradicts a value that is itself wrong says nothing new.
     if (problems.empty()) {
         config::Loaded loaded;
-        loaded.config = config::translated(config);
+        loaded.config = config::with_derived_limits(config);
         for (std::size_t i = 0; i < config.topics.size(); ++i) {
             TopicRule& rule = loaded.config.topics[i];
             if (rule.origin.empty()) rule.origin = fmt::format("topics[{}]", i);

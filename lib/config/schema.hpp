@@ -32,7 +32,6 @@ enum class Type : std::uint8_t {
     type_pattern,    // the same; one with a '/' is of ROS: tf2_msgs/msg/TFMessage
     name_pattern,    // the same for partitions: may be empty (the default partition)
     absolute_path,   // begins with '/'
-    socket_path,     // absolute or relative
     optional_path,   // begins with '/', or none
     enclave_name,    // of SROS 2: /robot/durabilityd
     port_or_auto,    // 1..65535 or auto
@@ -62,7 +61,6 @@ using Slot = std::variant<std::monostate,
                           std::uint64_t*,
                           std::chrono::nanoseconds*,
                           std::string*,
-                          std::optional<std::string>*,
                           std::vector<std::string>*,
                           std::vector<std::uint32_t>*,
                           std::optional<std::uint16_t>*,

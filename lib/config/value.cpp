@@ -106,8 +106,6 @@ Parsed parse_sync(const Option& option, const Scalar& scalar) {
     const std::string word = lower_case(scalar.text);
     if (word == "commit") return Value{SyncChoice{}};
     if (word == "none") return Value{SyncChoice{SyncPolicy::none, {}}};
-    // translate_deprecated() fills in the interval.
-    if (word == "interval") return Value{SyncChoice{SyncPolicy::interval, {}}};
     return parse_duration_value(option, scalar);
 }
 
@@ -174,8 +172,6 @@ std::optional<Complaint> check_text(Type type, std::string_view text) {
         return Complaint{shown(text) + " is not the name of an enclave",
                          "write it as for 'ros2 security create_enclave', such as /durabilityd"};
     }
-    if (type == Type::socket_path && text.empty())
-        return Complaint{"the path of the socket is empty", {}};
     if (type == Type::absolute_path && !text.starts_with('/')) {
         return Complaint{shown(text) + " is not an absolute path", "begin it with '/'"};
     }
@@ -242,7 +238,6 @@ Parsed parse(const Option& option, const Scalar& scalar) {
         case Type::type_pattern:
         case Type::name_pattern:
         case Type::absolute_path:
-        case Type::socket_path:
         case Type::optional_path:
         case Type::enclave_name:
         case Type::interface_list:
@@ -415,8 +410,6 @@ std::string describe_expected(const Option& option) {
             return "a name or a pattern";
         case Type::absolute_path:
             return "an absolute path";
-        case Type::socket_path:
-            return "a path";
         case Type::optional_path:
             return "an absolute path or none";
         case Type::enclave_name:

@@ -381,11 +381,6 @@ void put_domains(const ServiceStatus& status, Page& page) {
                      static_cast<std::uint64_t>(count));
         }
     }
-    page.begin("topics_degraded", Kind::gauge, "Topics whose samples the store refuses.");
-    for (const DomainStatus& domain : status.domains) {
-        const auto count = std::ranges::count_if(domain.topics, &TopicStatus::degraded);
-        page.add({of_domain(domain)}, static_cast<std::uint64_t>(count));
-    }
     page.begin("writers", Kind::gauge, "Recorded writers, by state.");
     for (const DomainStatus& domain : status.domains)
         put_states(page, domain, {"alive", "away", "retired"}, domain.writers, state_of);

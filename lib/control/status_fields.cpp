@@ -125,8 +125,6 @@ void fields(const Visitor& v, TopicStatus& topic, std::uint32_t domain) {
     v.field("resent", topic.resent);
     v.field("crash_cover", topic.crash_cover);
     v.field("withheld", topic.withheld);
-    v.assume(topic.degraded, topic.state == TopicState::degraded);
-    v.field("degraded", topic.degraded);
     v.optional("protected", topic.is_protected);
     v.optional("until_launch_ends", topic.until_launch_ends);
     v.optional("local_readers", topic.local_readers);
@@ -153,7 +151,6 @@ void fields(const Visitor& v, WriterStatus& writer, std::uint32_t domain) {
     v.field("synced", writer.synced);
     v.field("committed", writer.committed);
     v.field("lost", writer.lost);
-    v.field("rejected", writer.rejected);
     v.field("retained_samples", writer.retained_samples);
     v.field("retained_bytes", writer.retained_bytes);
     v.optional("served", writer.is_served);

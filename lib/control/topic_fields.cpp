@@ -125,7 +125,7 @@ static void fields(const Visitor& v, RuleForTopic& rule) {
     v.field("local_readers", rule.local_readers);
     v.field("flush_ns", rule.flush);
     v.field("each_node", rule.each_node);
-    v.optional("hold_ns", rule.hold);
+    v.field("hold_ns", rule.hold);
     v.name("options", rule.options);
 }
 

@@ -29,7 +29,7 @@ struct DaemonAddress {
                                 const std::string& known_state = {},
                                 const std::optional<FleetTopics>& fleet = {});
 
-// For the daemon's status. Further error: invalid_argument (the daemon is older than 0.9.1).
+// For the daemon's status.
 [[nodiscard]] Status report_backup(const DaemonAddress& daemon, const BackupReport& report);
 
 // The topic's content at one moment, whatever is published while it is read. A topic without

@@ -39,10 +39,8 @@ void fields(const Visitor& v, Feed& feed) {
         member.check(member.json().is_array(), "no topics");
         member.list(topics);
     });
-    if (FeedPins* const pins = v.group("pins", feed.pins)) {
-        v.required("pins", pins->pinned);
-        v.required("unpinned", pins->unpinned);
-    }
+    v.required("pins", feed.pins.pinned);
+    v.required("unpinned", feed.pins.unpinned);
 }
 
 void fields(const Visitor& v, PieceHeader& header) {

@@ -8,7 +8,7 @@ namespace durability {
 
 // The names appear in JSON: never rename.
 enum class Availability : std::uint8_t {
-    unknown,  // the store was read offline, or the daemon is older than 0.9.0
+    unknown,  // the store was read offline
     served,   // by the daemon or by a live writer
     empty,
     inactive,  // the group is not open, or no rule serves it

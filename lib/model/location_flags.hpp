@@ -10,6 +10,6 @@ inline constexpr std::uint8_t confined = 2;
 inline constexpr std::uint8_t loopback = 4;
 inline constexpr std::uint8_t unicast = 8;
 inline constexpr std::uint8_t container = 16;
-inline constexpr std::uint8_t cover_continues = 32;  // see encode(const Publisher&)
+inline constexpr std::uint8_t cover_continues = 32;  // only read: the record's cover end is void
 
 }  // namespace durability::location_flag

@@ -72,15 +72,7 @@ Buffer encode(const Publisher& publisher) {
     out.u8(publisher.is_of_earlier_boot ? 1 : 0);
     out.u8(static_cast<std::uint8_t>(publisher.outdated_for));
     out.i64(publisher.held_since.time_since_epoch().count());
-    Buffer location = encode(publisher.location);
-    Publisher::CoverEnd cover_end = publisher.cover_end;
-    // Release 0.8 ignores address families, and would pass the crash cover of an IPv6 publisher to
-    // IPv4 readers. So the record says that the cover has ended, and a flag says that it has not.
-    if (!publisher.location.has_ipv4 && cover_end == Publisher::CoverEnd::none) {
-        cover_end = Publisher::CoverEnd::launch_ended;
-        location.at(0) |= location_flag::cover_continues;
-    }
-    write_sized(out, location);
+    write_sized(out, encode(publisher.location));
     write_sized_text(out, publisher.node);
     write_sized_text(out, publisher.program);
     out.u32(static_cast<std::uint32_t>(publisher.frames.size()));
@@ -90,23 +82,13 @@ Buffer encode(const Publisher& publisher) {
         out.i32(order.written.seconds);
         out.u32(order.written.fraction);
     }
-    const bool needs_format_7 = !publisher.inherited_frames.empty();
-    const bool needs_format_6 = cover_end != Publisher::CoverEnd::none ||
-                                publisher.ended_at != MonoTime::min() || needs_format_7;
-    const bool has_endpoint = needs_format_6 || publisher.endpoint != Guid{};
-    const bool needs_format_5 = publisher.seen_clock != WriterClock::unknown ||
-                                publisher.autodisposed_at.value != 0 ||
-                                publisher.restarted_after != 0 || has_endpoint;
-    if (needs_format_5 || publisher.vendor != vendor::unknown) out.u16(publisher.vendor.value);
-    if (!needs_format_5) return value;
+    out.u16(publisher.vendor.value);
     out.u8(static_cast<std::uint8_t>(publisher.seen_clock));
     out.i64(publisher.autodisposed_at.value);
-    if (publisher.restarted_after != 0 || has_endpoint) out.u64(publisher.restarted_after);
-    if (!has_endpoint) return value;
+    out.u64(publisher.restarted_after);
     out.bytes(publisher.endpoint.prefix.octets);
     out.u32(publisher.endpoint.entity.value);
-    if (!needs_format_6) return value;
-    out.u8(static_cast<std::uint8_t>(cover_end));
+    out.u8(static_cast<std::uint8_t>(publisher.cover_end));
     out.i64(publisher.ended_at.time_since_epoch().count());
     for (const std::string& frame : publisher.inherited_frames)
         write_sized_text(out, frame);

@@ -37,7 +37,7 @@ struct RuleForTopic {
     bool local_readers{false};           // it says `readers: local`
     std::chrono::nanoseconds flush{0};
     bool each_node{false};
-    std::optional<std::chrono::nanoseconds> hold{};  // nothing: the daemon is older than 0.9.0
+    std::chrono::nanoseconds hold{};
     friend bool operator==(const RuleForTopic&, const RuleForTopic&) = default;
 };
 

@@ -134,7 +134,6 @@ struct TopicStatus {
     bool crash_cover{false};  // the topic is served only after a crash of its publisher
     bool withheld{false};     // the publishers have ended, and none of their values is served
     // The store cannot write the topic. Also true where `state` names another problem first.
-    bool degraded{false};
     bool is_protected{false};       // recorded under DDS Security
     bool until_launch_ends{false};  // with crash_cover: served after any end, within the launch
     bool local_readers{false};      // readers on other hosts are not served
@@ -173,7 +172,6 @@ struct WriterStatus {
     std::uint64_t lost{0};  // numbers the writer no longer had when they were asked for
     std::uint64_t retained_samples{0};
     std::uint64_t retained_bytes{0};
-    std::uint64_t rejected{0};  // samples that the contract or a limit refused, since the start
     // Of a writer that has ended: whether late readers get its samples, or why not.
     bool is_served{false};
     std::string withheld{};

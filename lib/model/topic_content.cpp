@@ -21,7 +21,7 @@ constexpr unsigned content_has_key = 1U << 4U;
 constexpr unsigned content_has_related = 1U << 5U;
 constexpr unsigned content_has_set = 1U << 6U;
 
-// Releases before 0.9.0 take any value but 0 for "has QoS".
+// The form of a writer: 0 without QoS, 1 with QoS, or this.
 constexpr std::uint8_t remote_with_qos = 2;
 
 void write_content_writer(ByteWriter& out, const ContentWriter& writer) {

@@ -43,7 +43,7 @@ struct Feed {
     std::string store;               // a random id that is made with the domain's store
     std::string state;               // opaque; differs whenever anything else here differs
     std::vector<FeedTopic> topics;   // by name
-    std::optional<FeedPins> pins{};  // empty: the daemon is older than 0.9.0
+    FeedPins pins{};
     friend bool operator==(const Feed&, const Feed&) = default;
 };
 

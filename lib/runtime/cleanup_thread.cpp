@@ -8,11 +8,9 @@
 
 namespace durability::runtime {
 
-CleanupThread::CleanupThread(Duration interval,
-                             std::function<void()> sweep,
+CleanupThread::CleanupThread(std::function<void()> sweep,
                              const std::function<void()>& on_start)
-    : interval_(interval),
-      sweep_(std::move(sweep)),
+    : sweep_(std::move(sweep)),
       thread_([this, on_start](const std::stop_token& stop) {
           on_start();
           run(stop);
@@ -22,15 +20,6 @@ CleanupThread::CleanupThread(Duration interval,
 
 CleanupThread::~CleanupThread() {
     thread_.request_stop();
-    wake_.notify_all();
-}
-
-void CleanupThread::set_interval(Duration interval) {
-    {
-        const std::lock_guard lock(mutex_);
-        interval_ = interval;
-        knocked_ = true;
-    }
     wake_.notify_all();
 }
 
@@ -44,6 +33,7 @@ void CleanupThread::ask_pulse() {
 }
 
 void CleanupThread::run(const std::stop_token& stop) {
+    constexpr Duration interval = std::chrono::seconds{30};
     std::unique_lock lock(mutex_);
     while (!stop.stop_requested()) {
         lock.unlock();
@@ -54,8 +44,8 @@ void CleanupThread::run(const std::stop_token& stop) {
         for (;;) {
             pulse_.answer();
             const Duration waited = system_now().mono - swept;
-            if (stop.stop_requested() || waited >= interval_) break;
-            wake_.wait_for(lock, stop, interval_ - waited, [this] { return knocked_; });
+            if (stop.stop_requested() || waited >= interval) break;
+            wake_.wait_for(lock, stop, interval - waited, [this] { return knocked_; });
             knocked_ = false;
         }
     }

@@ -14,27 +14,22 @@ namespace durability::runtime {
 
 class CleanupThread {
   public:
-    // Calls `sweep` at once and then every `interval`, on a thread of its own; `on_start` before,
-    // likewise.
-    CleanupThread(Duration interval,
-                  std::function<void()> sweep,
+    // Calls `sweep` at once and then every 30 s, on a thread of its own; `on_start` before, likewise.
+    CleanupThread(std::function<void()> sweep,
                   const std::function<void()>& on_start);
     // Ends the wait and joins.
     ~CleanupThread();
     CleanupThread(const CleanupThread&) = delete;
     CleanupThread& operator=(const CleanupThread&) = delete;
 
-    // Thread-safe, all three. Counts from the last sweep.
-    void set_interval(Duration interval);
-    // Wakes the thread, which answers when it comes round, and sweeps no sooner for it.
+    // Both are thread-safe. Wakes the thread, which answers when it comes round, and sweeps no sooner for it.
     void ask_pulse();
     [[nodiscard]] bool has_pulse() const { return pulse_.answered(); }
 
   private:
     void run(const std::stop_token& stop);
 
-    Duration interval_;    // with mutex_
-    bool knocked_{false};  // likewise
+    bool knocked_{false};  // with mutex_
     Pulse pulse_;
     std::function<void()> sweep_;
     std::mutex mutex_;

@@ -149,12 +149,6 @@ void append_peer(std::vector<Locator>& locators,
         return;
     }
     locators.push_back(Locator::udp(address, *port));
-    // The entry may mean a daemon, which took the first indexes in earlier releases.
-    for (std::uint32_t index = 0; index < service::side_count; ++index) {
-        const auto moved = ports.unicast_metatraffic(domain, first_own_index + index);
-        if (moved && ports.unicast_metatraffic(domain, index) == port)
-            locators.push_back(Locator::udp(address, *moved));
-    }
 }
 
 // IPv4 first. Empty while the name is not resolved, or the named interface does not exist.

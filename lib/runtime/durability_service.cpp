@@ -1,5 +1,5 @@
 // include/durability/service.hpp: the runtime on a thread of its own, asked from any other.
-#include "config/deprecated.hpp"
+#include "config/derived_limits.hpp"
 #include "durability/service.hpp"
 #include "net/asio.hpp"
 #include "runtime/pending_answer.hpp"
@@ -307,7 +307,7 @@ Result<DurabilityService> DurabilityService::start(ServiceOptions options) {
     if (const std::string problems = runtime::all_problems(check_config(options.config));
         !problems.empty())
         return fail(Errc::configuration, problems);
-    options.config = config::translated(std::move(options.config));
+    options.config = config::with_derived_limits(std::move(options.config));
     auto impl = std::make_unique<Impl>(std::move(options));
     if (auto started = impl->start(); !started) return tl::unexpected(started.error());
     return DurabilityService(std::move(impl));

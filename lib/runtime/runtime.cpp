@@ -1,7 +1,6 @@
 #include "runtime/runtime.hpp"
 
 #include "base/clock.hpp"
-#include "config/deprecated.hpp"
 #include "durability/version.hpp"
 #include "net/address_watch.hpp"
 #include "net/asio.hpp"
@@ -169,7 +168,6 @@ void Runtime::Impl::check_receive_buffer() {
 
 void Runtime::Impl::start_cleanup() {
     cleanup = std::make_unique<CleanupThread>(
-        config::legacy_settings(config).cleanup_interval,
         [this] {
             for (const auto& domain : domains)
                 domain->sweep();
@@ -329,8 +327,6 @@ std::vector<TopicEffect> Runtime::reload(const Config& config) {
     impl_->config = config;
     impl_->config.limits.open_files = open_files;
     if (impl_->rate.rate() != config.replay.max_rate) impl_->rate.set_rate(config.replay.max_rate);
-    if (impl_->cleanup)
-        impl_->cleanup->set_interval(config::legacy_settings(config).cleanup_interval);
     std::vector<TopicEffect> effects;
     for (const auto& domain : impl_->domains) {
         auto more = domain->reload(impl_->config);

@@ -26,7 +26,6 @@ ServiceAnnouncement announcement(const DomainOptions& domain, Side side, const R
     ServiceAnnouncement said;
     said.role = side == Side::replay ? ServiceRole::replay : ServiceRole::ingest;
     said.priority = domain.config.replay.priority;
-    said.protocol = 1;
     said.host = domain.host_name;
     if (side == Side::replay) said.membership = membership_of(domain.config, domain.host_name);
     // Written ahead with each start.
@@ -133,7 +132,6 @@ void DomainService::start(Now now) {
     retractions_.start(now.mono);
     healer_->start(now.mono);
     if (options_.is_first_of_boot) ingest_->losses().on_reboot(options_.groups);
-    replay_->progress().migrate(records, now.mono);
     for (const store::Record& record : records)
         puts().restore(record);
     topics_->start(std::exchange(options_.groups, {}), !records.empty(), now);

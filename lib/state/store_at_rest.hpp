@@ -41,7 +41,7 @@ void keep_remarks(const std::vector<store::Completion>& completions,
 // The topics of one domain.
 class StoreAtRest {
   public:
-    // Reads every log once. Errors: version (a fallback of a newer format, named), permission, io.
+    // Reads every log once. Errors: version (a file of a newer format, named), permission, io.
     static Result<StoreAtRest> open(store::FileSystem& files, const DomainFolder& folder);
     StoreAtRest(StoreAtRest&&) noexcept;
     StoreAtRest& operator=(StoreAtRest&&) noexcept;

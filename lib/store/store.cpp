@@ -15,7 +15,6 @@
 #include "store/read/topics.hpp"
 #include "store/recovery/loaded_store.hpp"
 #include "store/recovery/record_salvage.hpp"
-#include "store/recovery/withheld_versions.hpp"
 
 #include <tuple>
 
@@ -98,13 +97,6 @@ struct Store::Impl : LoadedStore {
     void execute(const SetGroupType& command, Out& out) { lifecycle.set_group_type(command, out); }
     void execute(const PurgeSamples& command, Out& out) {
         const bool is_operators = command.ticket != 0 && !command.dry_run;
-        if (is_operators && groups.contains(command.group) &&
-            formats.withheld().contains(groups[command.group]->hash)) {
-            const Purge purge =
-                purge_of(context, *groups[command.group], command, arrivals.next() - 1);
-            committer.save_record(
-                withheld_purge_record(groups[command.group]->meta.key.topic, purge), out);
-        }
         if (is_operators && is_of_whole_group(command) && groups.contains(command.group))
             saver.cancel_refused(groups[command.group]->meta.key.topic);
         lifecycle.purge(command, out);
@@ -139,7 +131,7 @@ struct Store::Impl : LoadedStore {
     }
     void execute(const QueryInventory& /*command*/, Out& out) { out.push_back(inventory()); }
     void execute(const ListTopics& command, Out& out) {
-        TopicsListed listed = formats.complete(list_topics(context, records, command));
+        TopicsListed listed = list_topics(context, records, command);
         if (listed.result) listed.result->pins = unpins.feed();
         out.push_back(std::move(listed));
     }
@@ -191,7 +183,6 @@ struct Store::Impl : LoadedStore {
         quota.poll(StorageKind::disk);
         if (recovery.is_loading()) return;
         expiry.sweep(command, out);
-        chores.checkpoint_for_rollback();
         keeper.expire();
         scrubber.on_sweep(command.mono);
         if (quota.free_space(StorageKind::disk) > 0) writer.write_all_commit_frames(out);
@@ -329,7 +320,6 @@ struct Store::Impl : LoadedStore {
         saver.save_takeovers(out);
         if (Group* const group = migration.stop()) retry.retry_group(*group, out);
         buffer.close(out);
-        chores.checkpoint_for_rollback();
         clock.save();
         committer.close_write_ahead_log();
         retry_all(out);

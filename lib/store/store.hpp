@@ -51,7 +51,7 @@ class Store {
   public:
     // Takes the leases of both folders, then recovers: torn tails are cut, damaged logs set aside,
     // each with an event in `out`. Errors, with nothing served: in_use (directory and pid), version
-    // (a fallback of a newer format, named), io and permission (path). `files` must outlive the
+    // (a file of a newer format, named), io and permission (path). `files` must outlive the
     // store.
     static Result<std::unique_ptr<Store>> open(FileSystem& files,
                                                StoreOptions options,

@@ -135,13 +135,11 @@ TEST_CASE("a problem is shown with its place, its line and the nearest name") {
           "      |                    ^~\n");
 }
 
-TEST_CASE("a name with a dot is deprecated, and never leads into a list") {
+TEST_CASE("a name with a dot is that of an option in a section, and never leads into a list") {
     const Loaded loaded = good("store.sync: none\ntopics: [{ topic: /map, contract.depth: 5 }]\n");
     CHECK(loaded.config.store.sync.policy == SyncPolicy::none);
     CHECK(loaded.config.topics.at(0).contract.depth == 5U);
-    CHECK_THAT(to_text(loaded.warnings),
-               Contains("deprecated; write store: { sync: ... }") &&
-                   Contains("write contract: { depth: "));
+    CHECK(loaded.warnings.empty());
     for (const char* path : {"topics[].hold", "topics[].contract.key", "access[].tag"})
         CHECK_THAT(complaint(fmt::format("{}: 5s\n", path)), Contains("unknown option"));
 }
@@ -204,7 +202,15 @@ TEST_CASE("the largest sample has room in the buffers") {
                           "limits.buffers; write limits.buffers: 600MiB"));
     CHECK(good("limits: { sample_size: 300MiB, buffers: 600MiB }\n").warnings.empty());
     CHECK(good("limits: { buffers: 200MiB }\n").config.limits.sample_size == 100U << 20U);
-    CHECK(good("limits: { assembly_bytes: 1MiB }\n").config.limits.sample_size == 64U << 20U);
+    CHECK(good("limits: { buffers: 4GiB }\n").config.limits.sample_size == Limits{}.sample_size);
+    CHECK(good("limits: { sample_size: 1GiB }\n").config.limits.buffers == 2ULL << 30U);
+    CHECK(good("limits: { sample_size: 1MiB }\n").config.limits.buffers == 512U << 20U);
+}
+
+TEST_CASE("a link to /dev/null masks a rule file") {
+    const test::ScratchFolder folder;
+    std::filesystem::create_symlink("/dev/null", folder.path("a.yaml"));
+    CHECK(load({"", folder.path().string(), {}}).has_value());
 }
 
 TEST_CASE("all problems are found in one run") {

@@ -49,8 +49,8 @@ class Daemon : public House {
     void start(std::vector<std::string> wrapper,
                const std::string& script,
                std::vector<std::string> environment = {}) {
-        // The deprecated spelling causes a warning before the daemon serves.
-        const std::string file = write("d.yaml", "log.level: info\n");
+        // The repeated rule causes a warning before the daemon serves.
+        const std::string file = write("d.yaml", "topics: [{topic: 'a*'}, {topic: ab}]\n");
         wrapper.insert(wrapper.end(),
                        {"sh",
                         "-c",

@@ -53,14 +53,6 @@ TEST_CASE("ports that other daemons do not probe are kept until the machine is s
     CHECK(ports_after({7478, 7492}, Start::first_of_boot) == Ports{7478, 7476});
 }
 
-TEST_CASE("a peer at a port that daemons of earlier releases took is also sought at today's") {
-    Config::Network network;
-    network.multicast = false;
-    network.peers = {"10.0.0.8:7412"};
-    CHECK(runtime::announce_locators(network, 0, 7400).value() ==
-          std::vector{Locator::udp_v4(0x0a000008U, 7412), Locator::udp_v4(0x0a000008U, 7478)});
-}
-
 TEST_CASE("ports of another port base are not kept") {
     CHECK(ports_after({7476, 7478}, Start::later, 9400) == Ports{9476, 9478});
 }

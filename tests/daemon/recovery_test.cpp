@@ -71,7 +71,7 @@ TEST_CASE("stored topics that no rule serves are loaded before the daemon is rea
     CHECK(exit_after_sigterm(*daemon) == 0);
 }
 
-TEST_CASE("a log of a newer version is named at the start, and stays as it is") {
+TEST_CASE("a log of a newer version stops the start with a status of its own, and stays as it is") {
     const House house;
     for (const char* topic : {"rt/a", "rt/b"})
         prepare_store(house.path("state"), house.path("run"), 0, {topic}, 5);
@@ -98,10 +98,10 @@ TEST_CASE("a log of a newer version is named at the start, and stays as it is") 
                    static_cast<std::streamsize>(frame.size()));
     }
     const std::string newer = content_of(log);
-    const auto daemon = house.serving();
-    CHECK(exit_after_sigterm(*daemon) == 0);
+    const auto daemon = house.launch();
+    CHECK(exit_of(*daemon) == 65);
     CHECK_THAT(daemon->output(), Contains(log));
-    CHECK_THAT(daemon->output(), Contains("event=NewerStoreFormat"));
+    CHECK_THAT(daemon->output(), !Contains("event=Ready"));
     CHECK(content_of(log) == newer);
 }
 

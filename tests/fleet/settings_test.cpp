@@ -29,31 +29,14 @@ domain: 7
 )");
 }
 
-TEST_CASE("the settings of release 0.3.0 mean what they meant") {
-    const auto settings =
-        parse_settings("/etc/d/fleet.yaml",
-                       test::content_of(test::source_path("tests/released/04dbdaa/fleet.yaml")));
-    REQUIRE(settings);
-    CHECK(to_text(*settings) == R"(name: "r17"
-servers: ["a.example:4222", "b.example:4222", "c.example:4222"]
-tls: { ca: "/etc/d/ca.pem", certificate: "/etc/d/r17.pem", key: "/etc/d/r17.key" }
-send: ["rt/map", "rt/dock_poses"]
-receive: ["rt/site_map"]
-every: 10s
-max_rate: 256KiB
-domain: 0
-)");
-}
-
-TEST_CASE("the settings of releases 0.8.3 and 0.9.0 mean what they meant") {
-    const std::string file =
-        GENERATE("tests/released/fe44bb8/fleet.yaml", "tests/released/8b536544/fleet.yaml");
+TEST_CASE("the settings of the last release mean what they meant") {
+    const auto [file, server] = GENERATE(table<std::string, std::string>(
+        {{"fleet.yaml", "127.0.0.1"}, {"inherited/fleet.yaml", "a.example"}}));
     CAPTURE(file);
     const auto settings =
-        parse_settings("/etc/d/fleet.yaml", test::content_of(test::source_path(file)));
+        parse_settings("/etc/d/fleet.yaml", test::content_of(test::source_path("tests/released/bcd11f60/" + file)));
     REQUIRE(settings);
-    CHECK(to_text(*settings) == R"(name: "r17"
-servers: ["a.example:4222"]
+    CHECK(to_text(*settings) == "name: \"r17\"\nservers: [\"" + server + R"(:4222"]
 tls: { ca: "/etc/d/fleet-ca.pem", certificate: "/etc/d/fleet.pem", key: "/etc/d/fleet.key" }
 send: ["rt/map"]
 receive: ["rt/site_map"]

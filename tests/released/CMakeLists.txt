@@ -1,17 +1,11 @@
-# Configurations and programs that were written against a release.
+# The configurations and programs of the last release.
 durabilityd_add_test(released_test PROGRAM daemon_tests LABELS daemon
     SOURCES config_test.cpp program_test.cpp
-    LIBS durability::config
     STARTS durabilityd durabilityctl)
 
-foreach(release b994c7c abe10f1 04dbdaa fe44bb8 8b536544)
-    add_executable(program_${release} ${release}/program.cpp)
-    target_link_libraries(program_${release} PRIVATE durability::runtime)
-    add_dependencies(released_test_cases program_${release})
+add_executable(released_program bcd11f60/program.cpp)
+add_executable(inherited_program bcd11f60/inherited/program.cpp)
+foreach(program released_program inherited_program)
+    target_link_libraries(${program} PRIVATE durability::runtime)
+    add_dependencies(released_test_cases ${program})
 endforeach()
-target_compile_options(program_b994c7c PRIVATE -Wno-deprecated-declarations)
-# A program that names no deprecated member gets no warning.
-target_compile_options(program_abe10f1 PRIVATE -Werror=deprecated-declarations)
-target_compile_options(program_04dbdaa PRIVATE -Werror=deprecated-declarations)
-target_compile_options(program_fe44bb8 PRIVATE -Werror=deprecated-declarations)
-target_compile_options(program_8b536544 PRIVATE -Werror=deprecated-declarations)

@@ -27,18 +27,12 @@ TEST_CASE("a publisher's record is read back whole or not at all") {
         CHECK_FALSE(decode_publisher(ByteView(bytes).first(size)).has_value());
 }
 
-TEST_CASE("for release 0.8, the crash cover of a publisher without IPv4 has ended") {
-    using CoverEnd = Publisher::CoverEnd;
-    Publisher publisher{.end = Publisher::End::crash};
-    publisher.location.has_ipv4 = GENERATE(false, true);
-    publisher.cover_end = GENERATE(CoverEnd::none, CoverEnd::launch_ended, CoverEnd::replaced);
-    Buffer bytes = encode(publisher);
-    CHECK(decode_publisher(bytes).value().cover_end == publisher.cover_end);
+TEST_CASE("a stored flag of the location voids the end of a publisher's crash cover") {
+    Buffer bytes = encode(Publisher{.cover_end = Publisher::CoverEnd::launch_ended});
+    CHECK(decode_publisher(bytes).value().cover_end == Publisher::CoverEnd::launch_ended);
     constexpr std::size_t location_flags_at = 16;
-    constexpr std::uint8_t flags_of_0_8 = 31;
-    bytes.at(location_flags_at) &= flags_of_0_8;
-    CHECK((decode_publisher(bytes).value().cover_end == CoverEnd::none) ==
-          (publisher.location.has_ipv4 && publisher.cover_end == CoverEnd::none));
+    bytes.at(location_flags_at) |= 32U;
+    CHECK(decode_publisher(bytes).value().cover_end == Publisher::CoverEnd::none);
 }
 
 TEST_CASE("a record of store format 2 gives the node and its frames") {

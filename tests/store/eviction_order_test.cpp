@@ -79,19 +79,6 @@ TEST_CASE_METHOD(FullTable,
     CHECK(recovered() == Numbers{4, 7});
 }
 
-TEST_CASE_METHOD(FullTable, "after a stop or a sweep, the older eviction order recovers the same") {
-    fill();
-    replace(2);
-    if (GENERATE(false, true)) {
-        REQUIRE(world.close());
-    } else {
-        world.tell(Sweep{wall_at(1'800'000'001)});
-    }
-    world.drop();
-    clear_flags();
-    CHECK(recovered() == Numbers{1, 4});
-}
-
 TEST_CASE_METHOD(FullTable,
                  "an alive key outlasts a kill after the write buffer has dropped disposes") {
     fill(std::chrono::hours{1});

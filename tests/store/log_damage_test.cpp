@@ -254,7 +254,7 @@ TEST_CASE("files of version 1 are read, and what comes later goes to files of th
     FileHeader records;
     REQUIRE(decode_file_header(prepared.files.content("disk/records.log").value(), records) ==
             HeaderVerdict::good);
-    CHECK(records.version == base_format_version);
+    CHECK(records.version == store_format_version);
 }
 
 TEST_CASE("a second damaged file does not replace the first that was set aside") {
@@ -272,7 +272,7 @@ TEST_CASE("a second damaged file does not replace the first that was set aside")
     CHECK(prepared.files.content(prepared.log + ".corrupt-2") == damaged);
 }
 
-TEST_CASE("a file of a newer format is reported by name and not touched") {
+TEST_CASE("a file of a newer format is refused by name and not touched") {
     Prepared prepared;
     prepare(prepared, true);
     FileHeader header;
@@ -282,7 +282,7 @@ TEST_CASE("a file of a newer format is reported by name and not touched") {
     encode_file_header(header, newer);
     prepared.files.put(prepared.log, newer);
     StoreWorld world(prepared.files);
-    REQUIRE(world.open());
+    CHECK_FALSE(world.open());
     REQUIRE(world.count(EventKind::NewerStoreFormat) == 1);
     CHECK(StoreWorld::field(*world.find(EventKind::NewerStoreFormat), "file") == prepared.log);
     CHECK(prepared.files.content(prepared.log) == newer);

@@ -251,16 +251,16 @@ TEST_CASE("recent.log of a newer version, or damaged") {
     store.world.drop();
     store.files.restart(PowerCut::keep_everything);
     Buffer content = store.files.content(std::string(recent)).value();
-    SECTION("is reported by name") {
+    SECTION("is refused by name") {
         FileHeader header;
         header.type = FileType::recent;
         header.version = store_format_version + 1;
         Buffer newer;
         encode_file_header(header, newer);
         store.files.put(std::string(recent), newer);
-        REQUIRE(store.world.open());
-        REQUIRE(store.world.count(EventKind::NewerStoreFormat) == 1);
-        CHECK(StoreWorld::field(*store.world.find(EventKind::NewerStoreFormat), "file") == recent);
+        CHECK_FALSE(store.world.open());
+        CHECK(store.world.error.code == Errc::version);
+        CHECK(store.world.error.detail.find(recent) != std::string::npos);
         CHECK(store.files.content(std::string(recent)) == newer);
     }
     SECTION("costs nothing that the logs have") {

@@ -712,7 +712,7 @@ TEST_CASE("a store that is read later answers as its groups are read, the wanted
     CHECK(world.count(EventKind::WriterExpired) == 4);
 }
 
-TEST_CASE("a newer file among those read later is reported by name, and is not touched") {
+TEST_CASE("a newer file among those read later ends the reading, by name, and is not touched") {
     FaultyFileSystem files;
     StoreWorld world(files);
     REQUIRE(world.open());
@@ -731,6 +731,9 @@ TEST_CASE("a newer file among those read later is reported by name, and is not t
         for (unsigned i = 0; i < 4; ++i)
             content[60 + i] = static_cast<std::uint8_t>(sum >> (8 * i));
         files.put(path, content);
+        CHECK_FALSE(world.open());
+        CHECK(world.error.code == Errc::version);
+        CHECK(world.error.detail.find(path) != std::string::npos);
     }
     SECTION("by a frame") {
         Buffer frame;
@@ -740,11 +743,16 @@ TEST_CASE("a newer file among those read later is reported by name, and is not t
         salt_frames(frame, header.salt);
         content.insert(content.end(), frame.begin(), frame.end());
         files.put(path, content);
+        REQUIRE(world.open());
+        world.out.clear();
+        while (world.store->work_due())
+            world.store->do_slice(world.out);
+        REQUIRE(world.out.size() == 1);
+        const auto& load = std::get<LoadProgress>(world.out[0]);
+        REQUIRE_FALSE(load.status);
+        CHECK(load.status.error().code == Errc::version);
+        CHECK(load.status.error().detail.find(path) != std::string::npos);
     }
-    REQUIRE(world.open());
-    world.work();
-    REQUIRE(world.count(EventKind::NewerStoreFormat) == 1);
-    CHECK(StoreWorld::field(*world.find(EventKind::NewerStoreFormat), "file") == path);
     world.drop();
     CHECK(files.content(path) == content);
 }

@@ -190,7 +190,6 @@ ServiceStatus sample_status() {
                      sample_topic("rt/tf_static", 5)};
     domain.topics[0].publishers = 1;
     domain.topics[1].state = TopicState::degraded;
-    domain.topics[1].degraded = true;
     domain.topics[1].reason = "its files do not take what is sent, and publishers wait: disk full";
     domain.topics[1].cure = "make room or mend the disk; it goes on by itself then";
     domain.topics[2].storage = StorageKind::memory;

@@ -57,8 +57,6 @@ enum {
     // its readers. The first wait is longer, because its readers may only just have matched.
     DURABILITY_DETAIL_FIRST_GRACE_MS = 250,
     DURABILITY_DETAIL_GRACE_MS = 20,
-    // After this time without a newer daemon, an older one makes the wait for the history fail.
-    DURABILITY_DETAIL_DISCOVERY_MS = 3000,
     DURABILITY_DETAIL_REPORTED = 16,  // readers
     DURABILITY_DETAIL_QUESTION_SIZE = 192 + 33 * DURABILITY_DETAIL_REPORTED
 };

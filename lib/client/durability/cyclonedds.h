@@ -381,25 +381,6 @@ static inline dds_return_t durability_wait_until_stored(durability_service* serv
     return durability_wait_until_stored_by(service, 1, timeout);
 }
 
-// Whether there are daemons, and none of them answers questions.
-static inline bool durability_detail_are_all_old(dds_entity_t endpoint) {
-    const dds_entity_t participants =
-        durability_detail_watch(endpoint, DDS_BUILTIN_TOPIC_DCPSPARTICIPANT);
-    bool has_daemon = false, has_new = false;
-    dds_sample_info_t info;
-    for (void* sample = NULL; dds_take(participants, &sample, &info, 1, 1) == 1; sample = NULL) {
-        if (info.valid_data) {
-            const dds_qos_t* const qos =
-                DURABILITY_CAST(dds_builtintopic_participant_t*, sample)->qos;
-            has_daemon = has_daemon || dds_qget_prop(qos, "durabilityd.role", NULL);
-            has_new = has_new || dds_qget_prop(qos, "durabilityd.protocol", NULL);
-        }
-        dds_return_loan(participants, &sample, 1);
-    }
-    dds_delete(participants);
-    return has_daemon && !has_new;
-}
-
 // The best answer among the announcements that have arrived since the last call.
 static inline durability_detail_answer durability_detail_take_answer(dds_entity_t discovery,
                                                                      const dds_guid_t* guid,
@@ -431,7 +412,6 @@ static inline bool durability_detail_has_rejected(dds_entity_t reader) {
 // Adds DURABILITY_READER_MARK and a question to the USER_DATA of the reader, which needs a filter.
 // DDS_RETCODE_OK: the reader has all that was stored at the call, which may be nothing.
 // DDS_RETCODE_TIMEOUT: not known; another call asks again.
-// DDS_RETCODE_UNSUPPORTED: the daemon is too old.
 // DDS_RETCODE_PRECONDITION_NOT_MET: the daemon cannot serve this reader.
 // DDS_RETCODE_OUT_OF_RESOURCES: the reader's RESOURCE_LIMITS have rejected a sample.
 // DDS_RETCODE_BAD_PARAMETER: the reader is BEST_EFFORT or VOLATILE.
@@ -449,28 +429,17 @@ static inline dds_return_t durability_wait_for_history(dds_entity_t reader,
     const dds_entity_t discovery =
         durability_detail_watch(reader, DDS_BUILTIN_TOPIC_DCPSSUBSCRIPTION);
     if (discovery < 0) return discovery;
-    dds_return_t result = DDS_RETCODE_TIMEOUT;
-    dds_duration_t next_check = DDS_MSECS(DURABILITY_DETAIL_DISCOVERY_MS);
-    for (bool is_last = false; result == DDS_RETCODE_TIMEOUT && !is_last;) {
+    durability_detail_answer answer = DURABILITY_DETAIL_NO_ANSWER;
+    for (bool is_last = false; answer == DURABILITY_DETAIL_NO_ANSWER && !is_last;) {
         dds_sleepfor(DDS_MSECS(2));
-        const dds_duration_t spent = ddsrt_time_monotonic().v - start.v;
-        const durability_detail_answer answer =
-            durability_detail_take_answer(discovery, &guid, question);
-        is_last = spent >= timeout;
-        if (answer != DURABILITY_DETAIL_NO_ANSWER) {
-            result = answer == DURABILITY_DETAIL_COMPLETE ? DDS_RETCODE_OK
-                                                          : DDS_RETCODE_PRECONDITION_NOT_MET;
-        } else if (is_last || spent >= next_check) {
-            next_check += DDS_MSECS(DURABILITY_DETAIL_DISCOVERY_MS);
-            if (durability_detail_has_rejected(reader)) {
-                if (is_last) return DDS_RETCODE_OUT_OF_RESOURCES;  // `discovery` has to stay
-            } else if (durability_detail_are_all_old(reader)) {
-                result = DDS_RETCODE_UNSUPPORTED;
-            }
-        }
+        is_last = ddsrt_time_monotonic().v - start.v >= timeout;
+        answer = durability_detail_take_answer(discovery, &guid, question);
     }
+    if (answer == DURABILITY_DETAIL_NO_ANSWER && durability_detail_has_rejected(reader))
+        return DDS_RETCODE_OUT_OF_RESOURCES;  // `discovery` has to stay
     dds_delete(discovery);
-    return result;
+    if (answer == DURABILITY_DETAIL_NO_ANSWER) return DDS_RETCODE_TIMEOUT;
+    return answer == DURABILITY_DETAIL_COMPLETE ? DDS_RETCODE_OK : DDS_RETCODE_PRECONDITION_NOT_MET;
 }
 
 // Whether a reader at or below `entity` is matched with that writer, and it is not a daemon's.

@@ -107,7 +107,7 @@ enum class Wait {
 enum class History {
     ok,           // the reader has all that was stored at the call, which may be nothing
     timeout,      // not known; another call asks again
-    unsupported,  // the daemon is too old
+    unsupported,  // never returned
     unavailable,  // the daemon cannot serve this reader; see `durabilityctl explain`
     bad_reader,   // null, BEST_EFFORT, VOLATILE, or EXCLUSIVE with depth 1
     rejected,     // the reader's RESOURCE_LIMITS have rejected a sample; see reader_qos()
@@ -206,10 +206,6 @@ class Service : public fast_dds::DomainParticipantListener {
             if (answer == DURABILITY_DETAIL_COMPLETE)
                 return may_lack_instances(*reader) ? History::rejected : History::ok;
             if (answer != DURABILITY_DETAIL_NO_ANSWER) return History::unavailable;
-            if ((waited >= timeout ||
-                 waited >= std::chrono::milliseconds(+DURABILITY_DETAIL_DISCOVERY_MS)) &&
-                are_all_old())
-                return History::unsupported;
             if (waited >= timeout)
                 return has_rejected(*reader) ? History::rejected : History::timeout;
         }
@@ -246,12 +242,6 @@ class Service : public fast_dds::DomainParticipantListener {
                                   bool& /*should_be_ignored*/) override {
         on_writer(status, data.guid, data.user_data.data_vec());
     }
-    void on_participant_discovery(fast_dds::DomainParticipant* /*participant*/,
-                                  fast_rtps::ParticipantDiscoveryStatus status,
-                                  const fast_dds::ParticipantBuiltinTopicData& data,
-                                  bool& /*should_be_ignored*/) override {
-        on_participant(status, data.guid, data.participant_name.c_str());
-    }
 #else
     using fast_dds::DomainParticipantListener::on_subscriber_discovery;
     void on_subscriber_discovery(fast_dds::DomainParticipant* /*participant*/,
@@ -262,11 +252,6 @@ class Service : public fast_dds::DomainParticipantListener {
     void on_publisher_discovery(fast_dds::DomainParticipant* /*participant*/,
                                 fast_rtps::WriterDiscoveryInfo&& news) override {
         on_writer(news.status, news.info.guid(), news.info.m_qos.m_userData.data_vec());
-    }
-    using fast_dds::DomainParticipantListener::on_participant_discovery;
-    void on_participant_discovery(fast_dds::DomainParticipant* /*participant*/,
-                                  fast_rtps::ParticipantDiscoveryInfo&& news) override {
-        on_participant(news.status, news.info.m_guid, news.info.m_participantName.c_str());
     }
 #endif
 
@@ -287,11 +272,6 @@ class Service : public fast_dds::DomainParticipantListener {
         bool is_acknowledged = false;     // by all readers, or they have gone
         std::set<detail::Id> matched;     // afterwards, where Fast DDS can tell
         detail::Seconds trusted_from{0};  // otherwise: when the listener has heard of a lost reader
-    };
-
-    struct Answer {
-        durability_detail_answer verdict = DURABILITY_DETAIL_NO_ANSWER;
-        bool is_expected = false;  // the daemon answers questions, and one was asked
     };
 
     // Numbers of daemons.
@@ -389,28 +369,6 @@ class Service : public fast_dds::DomainParticipantListener {
             answers_[detail::id_of(guid)] = user_data;
     }
 
-    // Another thread of Fast DDS may reallocate a participant's properties during the callback. Its
-    // name has a fixed buffer.
-    template <class Status>
-    void on_participant(Status status, const fast_rtps::GUID_t& guid, const std::string& name) {
-        const std::lock_guard<std::mutex> lock(mutex_);
-        daemons_.erase(detail::id_of(guid));
-        const bool is_daemon =
-            name.rfind("durabilityd ingest", 0) == 0 || name.rfind("durabilityd replay", 0) == 0;
-        if (is_daemon &&
-            (status == Status::DISCOVERED_PARTICIPANT || status == Status::CHANGED_QOS_PARTICIPANT))
-            daemons_[detail::id_of(guid)] = name.find(" protocol=") != std::string::npos;
-    }
-
-    bool are_all_old() {
-        const std::lock_guard<std::mutex> lock(mutex_);
-        for (const auto& daemon : daemons_) {
-            if (daemon.second) return false;
-        }
-        // Fast DDS 2 keeps the old name of a daemon that was upgraded within its lease.
-        return !daemons_.empty() && answers_.empty();
-    }
-
     bool begin(const detail::Id& writer) {
         const std::lock_guard<std::mutex> lock(mutex_);
         bool is_found = false;
@@ -455,8 +413,8 @@ class Service : public fast_dds::DomainParticipantListener {
     }
 
     // When a reader goes away, wait_for_acknowledgments() succeeds just before the listener is
-    // called. Versions that cannot list the matches need the daemon's answer. Without one they
-    // allow time for that call: more after a long wait, which a dead daemon causes.
+    // called. Versions that cannot list the matches need the daemon's answer. A writer that cannot
+    // ask allows time for that call: more after a long wait, which a dead daemon causes.
     static void await_readers(fast_dds::DataWriter& writer,
                               detail::Seconds waited,
                               Evidence& evidence) {
@@ -489,28 +447,23 @@ class Service : public fast_dds::DomainParticipantListener {
                 continue;
             counted = reader.first;
             ++tally.storing;
-            const Answer answer = answer_of(reader.first, writer, evidence.question);
-            // A daemon that has answered before may have been replaced by an older release.
-            const bool is_trusted =
-                answer.verdict == DURABILITY_DETAIL_NO_ANSWER &&
-                evidence.trusted_from.count() > 0 &&
-                waited >= evidence.trusted_from + detail::Seconds(answer.is_expected ? 1 : 0);
-            if (answer.verdict >= DURABILITY_DETAIL_PARTIAL || is_trusted ||
+            const auto answer = answer_of(reader.first, writer, evidence.question);
+            const bool is_trusted = evidence.question == 0 && evidence.trusted_from.count() > 0 &&
+                                    waited >= evidence.trusted_from;
+            if (answer >= DURABILITY_DETAIL_PARTIAL || is_trusted ||
                 evidence.matched.count(reader.first) != 0)
                 ++tally.present;
-            if (answer.verdict == DURABILITY_DETAIL_COMPLETE) --tally.late;
+            if (answer == DURABILITY_DETAIL_COMPLETE) --tally.late;
         }
         return tally;
     }
 
     // What the daemon of that reader has told the writer.
-    Answer answer_of(const detail::Id& reader, const detail::Id& writer, uint64_t question) const {
-        Answer answer;
+    durability_detail_answer answer_of(const detail::Id& reader, const detail::Id& writer, uint64_t question) const {
+        durability_detail_answer answer = DURABILITY_DETAIL_NO_ANSWER;
         for (const auto& text : answers_) {
-            if (!durability_detail_is_from(text.second.data(), text.second.size(), reader.data()))
-                continue;
-            answer.is_expected = question != 0;
-            answer.verdict = std::max(answer.verdict, answer_in(text.second, writer, question));
+            if (durability_detail_is_from(text.second.data(), text.second.size(), reader.data()))
+                answer = std::max(answer, answer_in(text.second, writer, question));
         }
         return answer;
     }
@@ -533,7 +486,6 @@ class Service : public fast_dds::DomainParticipantListener {
     std::mutex mutex_;
     std::map<detail::Id, Reader> readers_;
     std::map<detail::Id, std::vector<uint8_t>> answers_;  // by the daemon's endpoint
-    std::map<detail::Id, bool> daemons_;  // their participants, and whether they answer questions
     // By writer: when it may have begun to write. 0: its first samples are stored.
     std::map<detail::Id, int64_t> first_writes_;
 };

@@ -1,22 +1,17 @@
 // The configuration as values, every default visible. How it is written in YAML:
 // durabilityd.yaml(5).
 //
-// durabilityd-deprecated(5) describes the deprecated members. Members are only ever appended to a
+// A program that uses the members of the last release keeps compiling. New members are appended to a
 // struct, so that positional initializers keep their meaning.
 #pragma once
 
 #include "durability/contract.hpp"
 
 #include <chrono>
-#include <concepts>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
-
-// The implicit constructors and comparisons use the deprecated members.
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
 
 namespace durability {
 
@@ -42,18 +37,6 @@ struct Limits {
     std::uint64_t type_bytes{256ULL << 10U};  // of the descriptions of a topic's type
     std::uint64_t open_files{4096};
 
-    [[deprecated]] std::uint64_t partition_length{256};
-    [[deprecated]] std::uint64_t string_length{1'024};
-    [[deprecated]] std::uint64_t fragments_per_sample{65'536};
-    [[deprecated]] std::uint64_t assemblies{256};
-    [[deprecated]] std::uint64_t assembly_bytes{256ULL << 20U};
-    [[deprecated]] std::uint64_t reorder_samples_per_writer{4'096};
-    [[deprecated]] std::uint64_t reorder_bytes{128ULL << 20U};
-    [[deprecated]] std::uint64_t coherent_set_bytes{16ULL << 20U};
-    [[deprecated]] std::uint64_t coherent_bytes{128ULL << 20U};
-    [[deprecated]] std::uint64_t frontiers{20'000};
-    [[deprecated]] std::uint64_t repair_retries{20};
-
     // Of DDS Security: durabilityd-security(7).
     std::uint64_t handshakes{64};        // in progress at once, for each participant of the daemon
     std::uint64_t grants{32'768};        // grants, rules and expressions in one signed document
@@ -72,13 +55,6 @@ struct SyncChoice {
     SyncPolicy policy{SyncPolicy::commit};
     std::chrono::nanoseconds interval{0};  // with SyncPolicy::interval
     friend bool operator==(const SyncChoice&, const SyncChoice&) = default;
-
-    // A template, so that `sync = {}` still assigns a SyncChoice.
-    template <std::same_as<SyncPolicy> Policy>
-    [[deprecated]] SyncChoice& operator=(Policy other) {
-        return *this = SyncChoice{other, {}};
-    }
-    [[deprecated]] operator SyncPolicy() const { return policy; }
 };
 enum class ShutdownMode : std::uint8_t {
     stay,
@@ -199,8 +175,6 @@ struct TopicRule {
     ContractOverride contract;
     std::string origin;  // file:line, for messages
     ServeAfter after{ServeAfter::any_end};
-    [[deprecated]] std::optional<std::string> ros_topic{};
-    [[deprecated]] std::optional<std::string> ros_type{};
     // Whether deleting a writer that announces autodispose disposes its stored instances.
     bool autodispose{true};
     ServeUntil until{ServeUntil::automatic};
@@ -247,7 +221,6 @@ struct Config {
         std::string directory{"/var/lib/durabilityd"};
         std::string runtime_directory{"/run/durabilityd"};
         SyncChoice sync;
-        [[deprecated]] std::chrono::nanoseconds sync_interval{std::chrono::milliseconds{100}};
     } store;
     Contract default_contract;
     std::vector<TopicRule> topics;
@@ -275,14 +248,7 @@ struct Config {
     } log;
     struct Metrics {
         std::string file;  // empty: none is written
-        [[deprecated]] std::chrono::nanoseconds interval{std::chrono::seconds{15}};
     } metrics;
-    struct Cleanup {
-        [[deprecated]] std::chrono::nanoseconds interval{std::chrono::seconds{30}};
-    } cleanup{};
-    struct Control {
-        [[deprecated]] std::string socket{"control.sock"};
-    } control{};
     struct Security {
         std::string keystore;  // of SROS 2; empty: DDS Security is off
         std::string enclave{"/durabilityd"};
@@ -298,5 +264,3 @@ struct Config {
 };
 
 }  // namespace durability
-
-#pragma GCC diagnostic pop

@@ -1,10 +1,10 @@
 #include "service/core/domain_options.hpp"
 
-#include "config/deprecated.hpp"
 #include "model/rtps_time.hpp"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace durability::service {
@@ -16,11 +16,9 @@ rtps::ReaderLimits reader_limits(const Limits& limits) {
     // The last quarter is for coherent sets.
     result.fragments.bytes = limits.buffers / 2;
     result.reorder_bytes = limits.buffers / 4;
-    const config::LegacyLimits legacy = config::legacy_limits(limits);
-    result.fragments.fragments_per_sample = legacy.fragments_per_sample;
-    result.fragments.assemblies = legacy.assemblies;
-    result.reorder_samples_per_writer = legacy.reorder_samples_per_writer;
-    result.repair_retries = legacy.repair_retries;
+    // The largest sample may come in fragments of 256 bytes.
+    result.fragments.fragments_per_sample = static_cast<std::uint32_t>(std::max<std::uint64_t>(
+        result.fragments.fragments_per_sample, limits.sample_size / 256 + 1));
     return result;
 }
 
@@ -29,9 +27,6 @@ rtps::ReaderLimits reader_limits(const Limits& limits) {
 wire::StringLimits string_limits(const Limits& limits) {
     wire::StringLimits result;
     result.partitions = limits.partitions_per_endpoint;
-    const config::LegacyLimits legacy = config::legacy_limits(limits);
-    result.partition_length = legacy.partition_length;
-    result.string_length = legacy.string_length;
     return result;
 }
 
@@ -51,7 +46,7 @@ participant::ParticipantOptions participant_options(const DomainOptions& domain,
     options.own.lease = to_qos_duration(domain.config.network_lease);
     options.own.domain_id = domain.domain;
     options.own.domain_tag = access_of(domain.config, domain.domain).tag;
-    // The client header for Fast DDS tells from the name that this daemon answers questions.
+    // A client may tell from the name that this daemon answers questions: durabilityd-client(7).
     options.own.entity_name =
         fmt::format("durabilityd {} {} protocol=1", name(side), domain.host_name);
     options.own.properties = std::move(properties);

@@ -79,14 +79,14 @@ struct ProcessCovered {
 // The addresses that were announced under the present identity; loopback is none, since every
 // machine has it.
 [[nodiscard]] Buffer addresses_key();
-// The IPv6 ones have a record of their own, which older releases ignore.
+// The IPv6 ones have a record of their own.
 [[nodiscard]] Buffer ipv6_addresses_key();
 // The machine that the identity belongs to: a copy of the store on another one must not use it.
 [[nodiscard]] Buffer machine_key();
 // Names an endpoint of ours across runs; `description` is what makes it that endpoint.
 [[nodiscard]] Buffer entity_key(Side side, std::string_view description);
 [[nodiscard]] Buffer covered_key(EntityId replay_writer, const GuidPrefix& process);
-// Covered::acknowledged has a record of its own, which older releases ignore.
+// Covered::acknowledged has a record of its own.
 [[nodiscard]] Buffer acknowledged_key(EntityId replay_writer, const GuidPrefix& process);
 [[nodiscard]] Buffer numbers_key(EntityId replay_writer, const GuidPrefix& process);
 // What this daemon has told others of a participant (precedence.hpp).

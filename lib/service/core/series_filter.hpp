@@ -7,8 +7,7 @@
 namespace durability::service {
 
 struct SeriesFilter {
-    // The top bit is always set, so that older releases read the stored word as an arrival number
-    // that no sample has.
+    // The top bit is always set, which tells the stored word from an arrival number.
     std::uint64_t bits{1ULL << 63U};
 
     [[nodiscard]] static SeriesFilter any() { return {UINT64_MAX}; }

@@ -141,8 +141,7 @@ discovery::Properties to_properties(const ServiceAnnouncement& announcement) {
     result.emplace_back(priority_key, std::to_string(announcement.priority));
     if (!announcement.host.empty()) result.emplace_back(host_key, announcement.host);
     result.emplace_back(run_key, std::to_string(announcement.run));
-    if (announcement.protocol > 0)
-        result.emplace_back(protocol_key, std::to_string(announcement.protocol));
+    result.emplace_back(protocol_key, "1");  // for clients: durabilityd-client(7)
     std::string yields;
     for (const GuidPrefix& prefix : announcement.yields_to)
         yields += (yields.empty() ? "" : " ") + to_string(prefix);
@@ -171,8 +170,6 @@ std::optional<ServiceAnnouncement> service_announcement(
             result.priority = std::min(parse_number(value), greatest_priority);
         } else if (name == run_key) {
             result.run = parse_number(value);
-        } else if (name == protocol_key) {
-            result.protocol = parse_number(value);
         } else if (name == host_key) {
             result.host = value.substr(0, longest_host);
         } else {

@@ -70,8 +70,6 @@ struct ServiceAnnouncement {
     // Participants whose late readers it serves although it yields: the better daemon did not know
     // them.
     Marks takes{};
-    // From 1 on, the daemon answers the questions of applications and of other daemons.
-    std::uint64_t protocol{0};
     Membership membership{};
     // For unrelated daemons: the topics that it claims, and those that it has groups of although
     // another daemon had them first; see Deferrals.

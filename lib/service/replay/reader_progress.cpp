@@ -1,6 +1,5 @@
 #include "service/replay/reader_progress.hpp"
 
-#include "service/replay/format1_progress.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -45,7 +44,7 @@ void ReaderProgress::restore(const store::Record& record, bool is_new_participan
             covered.has_left_in_earlier_run = !covered.is_there();
         processes_[{stored->replay_writer, stored->process}].readers = std::move(stored->readers);
     } else if (auto had = decode_acknowledged(record.key, record.value)) {
-        // An older release has forgotten the process.
+        // The record has outlived its process's progress.
         const auto process = processes_.find({had->replay_writer, had->process});
         if (process == processes_.end()) return context_.erase(record.kind, record.key);
         process->second.acknowledged = record.value;
@@ -53,22 +52,9 @@ void ReaderProgress::restore(const store::Record& record, bool is_new_participan
             covered.acknowledged = std::move(had->readers[reader].acknowledged);
             covered.autodisposing = std::move(had->readers[reader].autodisposing);
         }
+    } else if (store::has_type(record, store::RecordType::format1_progress)) {
+        context_.erase(record.kind, record.key);
     }
-}
-
-void ReaderProgress::migrate(std::span<const store::Record> records, MonoTime now) {
-    Format1Progress old = convert_format1_progress(records);
-    for (ProcessCovered& participant : old.participants) {
-        const DeliveryKey key{participant.replay_writer, participant.process};
-        processes_[key].readers.merge(participant.readers);
-        // Format 1 kept crashed readers without a time limit. They go first at
-        // limits.lost_processes.
-        lost_.emplace(key.process, is_present(key) ? now : now - Duration{1});
-        save(key);
-    }
-    // The old records go last, so that a crash in between loses no progress.
-    for (Buffer& key : old.obsolete_keys)
-        context_.erase(store::RecordKind::readers, std::move(key));
 }
 
 void ReaderProgress::merge_process(const DeliveryKey& from, const DeliveryKey& to) {

@@ -37,8 +37,6 @@ class ReaderProgress {
 
     // Ignores records of other kinds. A new participant discards the old sequence numbers.
     void restore(const store::Record& record, bool is_new_participant, MonoTime now);
-    // Replaces the records of store format 1 by current ones. Call it after restore().
-    void migrate(std::span<const store::Record> records, MonoTime now);
     // Adds what is known under `from` to `to`. The caller saves numbers that were already taken.
     void merge_process(const DeliveryKey& from, const DeliveryKey& to);
     // Whether any reader of the process counts as present.

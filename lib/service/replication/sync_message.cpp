@@ -9,39 +9,14 @@ namespace durability::service {
 
 namespace {
 
-// Earlier versions of the message end at these checks.
-template <class Codec, class Replies>
-void later_reply_fields(Codec& codec, Replies& replies) {
-    if (codec.has_ended()) return;
-    for (auto& reply : replies) {
-        codec(reply.losses);
-        for (auto& offer : reply.offers)
-            codec(offer.is_held);
-    }
-    if (codec.has_ended()) return;
-    for (auto& reply : replies)
-        codec(reply.recorded);
-    if (codec.has_ended()) return;
-    for (auto& reply : replies)
-        codec(reply.depth);
-    if (codec.has_ended()) return;
-    for (auto& reply : replies) {
-        codec(reply.live_writers);
-        for (auto& offer : reply.offers)
-            codec(offer.depth);
-    }
-}
-
 // The fields of each structure in their order on the wire, for both directions.
 template <class Codec, class Value>
 void sync_fields(Codec& codec, Value& v) {
     using Plain = std::remove_const_t<Value>;
     if constexpr (std::same_as<Plain, SyncMessage>) {
         codec(v.run, v.receiver_run, v.last_announcement.value, v.last_change, v.changes);
-        codec(v.caught_up_with, v.requests, v.replies);
-        later_reply_fields(codec, v.replies);
-        if (!codec.has_ended()) codec(v.exits);
-        if (!codec.has_ended()) codec(v.clock_ns, v.orders, v.order, v.carried_out);
+        codec(v.caught_up_with, v.requests, v.replies, v.exits);
+        codec(v.clock_ns, v.orders, v.order, v.carried_out);
     } else if constexpr (std::same_as<Plain, Order>) {
         codec(v.id, v.is_purge, v.topic, v.writer, v.instance, v.purges_pins, v.only_old_types);
         codec(v.latched, v.sources, v.pending, v.time_ns);
@@ -54,7 +29,8 @@ void sync_fields(Codec& codec, Value& v) {
     } else if constexpr (std::same_as<Plain, SyncRequest>) {
         codec(v.ticket, v.topic, v.is_first, v.channels, v.held.ranges, v.gaps);
     } else if constexpr (std::same_as<Plain, SyncReply>) {
-        codec(v.ticket, v.offers, v.is_partial, v.filled_gaps);
+        codec(v.ticket, v.offers, v.is_partial, v.filled_gaps, v.losses);
+        codec(v.recorded, v.depth, v.live_writers);
     } else if constexpr (std::same_as<Plain, SyncRequest::Channel>) {
         codec(v.writer.value, v.reader);
     } else if constexpr (std::same_as<Plain, SyncRequest::Gap>) {
@@ -67,6 +43,7 @@ void sync_fields(Codec& codec, Value& v) {
         auto& [delay, history, limits] = v.retention;
         codec(v.writer.value, v.stays_on_host, v.lifespan, delay, history.kind, history.depth);
         codec(limits.max_samples, limits.max_instances, limits.max_samples_per_instance);
+        codec(v.is_held, v.depth);
     }
 }
 
@@ -74,7 +51,6 @@ struct SyncEncoder {
     ByteWriter out;
 
     void operator()(const auto&... values) { (put(values), ...); }
-    static bool has_ended() { return false; }
     void put(Loss::Cause cause) { out.u8(static_cast<std::uint8_t>(cause)); }
     void put(bool value) { out.u8(value ? 1 : 0); }
     void put(HistoryKind kind) { put(kind == HistoryKind::keep_all); }
@@ -115,7 +91,6 @@ struct SyncDecoder {
     ByteReader in;
 
     void operator()(auto&... values) { (get(values), ...); }
-    [[nodiscard]] bool has_ended() const { return in.remaining() == 0; }
     void get(Loss::Cause& cause) {
         cause = std::min(static_cast<Loss::Cause>(in.u8()), Loss::Cause::incomplete_set);
     }

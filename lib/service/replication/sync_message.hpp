@@ -46,8 +46,7 @@ struct GroupOffer {
     QosDuration lifespan{infinite_qos_duration};
     DurabilityServiceQos retention{};
     bool is_held{false};  // its samples still wait for a publisher, by the rule's `hold`
-    // The values that the group keeps of an instance. 0: only SyncReply::depth tells.
-    std::uint64_t depth{0};
+    std::uint64_t depth{0};  // the values that the group keeps of an instance
     friend bool operator==(const GroupOffer&, const GroupOffer&) = default;
 };
 

@@ -162,7 +162,7 @@ void TopicFetch::on_reply(const SyncReply& reply) {
 std::uint64_t TopicFetch::depth_at_peer(const GroupKey& key) const {
     std::optional<std::uint64_t> depth;
     for (const auto& [id, target] : targets_) {
-        if (target.key == key && offers_.contains(id) && offers_.at(id).depth != 0)
+        if (target.key == key && offers_.contains(id))
             depth = std::min(depth.value_or(UINT64_MAX), offers_.at(id).depth);
     }
     return depth.value_or(reply_.depth);

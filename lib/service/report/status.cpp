@@ -124,7 +124,6 @@ std::string cure_of_oversize(std::string_view limit, const std::string& topic) {
 // What the store found counts after what keeps samples out, and before what is as it should be.
 void judge_state(const DomainView& domain, const ServedGroup& group, TopicStatus& topic) {
     if (!group.problem.empty()) {
-        topic.degraded = true;
         return put_state(topic,
                          TopicState::failed,
                          "the store cannot open it: " + group.problem,
@@ -140,6 +139,7 @@ void judge_state(const DomainView& domain, const ServedGroup& group, TopicStatus
             (limit == store::quota_without_rule ? cure_of_quota(topic.topic) : "raise " + limit) +
                 ", or purge topics that you do not need");
     }
+    if (topic.state == TopicState::degraded) return;
     // Once the writers have gone, the refusal lasts as long as its loss does.
     if (group.lacks_newest && (!group.writers.empty() || group.policy.is_cover() ||
                                domain.ingest.losses().find(group.meta.key) != nullptr)) {
@@ -288,9 +288,6 @@ WriterStatus status_of(const DomainSnapshot& domain,
     note_end(domain, publisher, writer.owner);
     if (group == nullptr) return writer;
     judge_ended(forecast, writer);
-    if (const auto found = group->oversized.find(known.source_writer);
-        found != group->oversized.end())
-        writer.rejected += found->second.samples;
     for (const auto& [guid, source] : group->writers) {
         if (source.source != known.source_writer) continue;
         writer.alive = true;

@@ -22,7 +22,7 @@ class Imports {
     [[nodiscard]] bool is_delivered(const std::string& topic) const {
         return is_delivered_ && is_delivered_(topic);
     }
-    // An older release, which ignores imports, may have recorded further samples of a source.
+    // Ends the import of each source of which the store has further samples.
     void on_group_opened(const store::OpenedGroup& stored);
     // Before a further sample of an imported source is stored.
     void on_sample(ServedGroup& group, const Guid& source);

@@ -65,13 +65,12 @@ enum class RecordType : std::uint8_t {
     acknowledged,      // what these readers have acknowledged; must sort behind their progress
     numbers,           // a replay writer's sequence numbers for a process
     undelivered,       // the samples of a put that no reader has
-    format1_progress,  // a reader's progress in store format 1
+    format1_progress,  // a reader's progress in store format 1; erased unread
     counters,          // upper bounds of discovery sequence numbers and counts
     store_id,          // the store's random id
     arrival_ceiling,   // a number above every arrival number
     clock_epoch,       // a clock epoch
     unpinned,          // the last pins that an operator has ended
-    withheld_purge,    // a purge of a withheld topic
     moved_order,       // where a moved source's samples stand in a history
     overtaken,         // the samples of a source that have arrived after newer ones
     process_end,       // how a publisher's process has ended
@@ -141,7 +140,6 @@ inline constexpr auto record_schema = std::to_array<RecordSpec>({
     {RecordType::arrival_ceiling,  RecordKind::store,    'a',        {1},               false},
     {RecordType::clock_epoch,      RecordKind::store,    'c',        {9},               false},
     {RecordType::unpinned,         RecordKind::store,    'u',        {1},               false},
-    {RecordType::withheld_purge,   RecordKind::store,    'w',        {33},              false},
     {RecordType::moved_order,      RecordKind::identity, 'R',        {17},              true},
     {RecordType::overtaken,        RecordKind::identity, 'T',        {17},              true},
     {RecordType::process_end,      RecordKind::identity, 'Z',        {17},              true},

@@ -55,10 +55,6 @@ TopicStatus topic_status(const GroupStatus& group) {
             "make the daemon's user the owner of all files of the store (sudo chown -R), then "
             "restart the daemon");
     }
-    if (!group.withholding.reason.empty()) {
-        topic.reason = "its earlier samples are intact, but withheld: " + group.withholding.reason;
-        topic.cure = group.withholding.cure;
-    }
     if (!group.stays.empty()) {
         const bool on_disk = group.meta.storage == StorageKind::disk;
         topic.state = TopicState::full;
@@ -79,7 +75,6 @@ TopicStatus topic_status(const GroupStatus& group) {
     topic.duplicates = group.duplicates;
     topic.evicted = group.evicted;
     topic.refused = group.refused;
-    topic.degraded = group.degraded;
     topic.disk_written = group.disk_written;
     topic.disk_written_per_day = group.disk_written_per_day;
     topic.flush = group.flush;
@@ -96,7 +91,6 @@ durability::WriterStatus writer_status(const GroupStatus& group, const WriterSta
     status.synced = status.committed = writer.synced.value;
     status.retained_samples = writer.retained;
     status.retained_bytes = writer.payload_bytes;
-    status.rejected = writer.rejected;
     return status;
 }
 

@@ -25,14 +25,7 @@ struct WriterStatus {
     SequenceNumber synced;
     bool retired{false};
     WallTime expires{WallTime::max()};  // meaningful when retired; max(): never
-    std::uint64_t rejected{0};          // samples, since the store was opened
     NewestSamples newest{};
-};
-
-// Why a group's earlier samples are withheld (recovery/newer_formats.hpp). Empty: they are not.
-struct Withholding {
-    std::string reason;
-    std::string cure;
 };
 
 struct GroupStatus {
@@ -58,7 +51,6 @@ struct GroupStatus {
     std::uint64_t disk_written{0};  // see TopicStatus, as for the next two
     std::uint64_t disk_written_per_day{0};
     Duration flush{};
-    Withholding withholding{};
 };
 
 // What the limits over all topics bound.

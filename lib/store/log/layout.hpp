@@ -28,7 +28,6 @@ struct LogName {
 
 namespace layout {
 inline constexpr std::string_view versions = "versions";  // see version_file.hpp
-inline constexpr std::string_view merging = "merging";    // see fallback_merge.hpp
 inline constexpr std::string_view lease = "lease";
 inline constexpr std::string_view records = "records.log";
 inline constexpr std::string_view recent = "recent.log";
@@ -39,7 +38,6 @@ inline constexpr std::string_view incomplete = "incomplete";  // see folder_copy
 inline constexpr std::string_view temporary_suffix = ".tmp";
 inline constexpr std::string_view corrupt_suffix = ".corrupt";
 inline constexpr std::string_view repaired_suffix = ".repaired";
-inline constexpr std::string_view fallback_suffix = ".fallback";  // see fallback_view.hpp
 }  // namespace layout
 
 [[nodiscard]] std::string join(std::string_view directory, std::string_view name);

@@ -42,14 +42,9 @@ inline constexpr std::uint32_t protected_flag = 1;
     return key.protection.is_off() ? 0 : protected_flag;
 }
 
-// The format of every file whose content needs no newer one. It does not rise with
-// store_format_version, so that a robot can roll back (LOG-FORMAT.md, section 11).
-inline constexpr std::uint32_t base_format_version = 8;
-static_assert(base_format_version <= store_format_version);
-
 struct FileHeader {
     FileType type{FileType::log};
-    std::uint32_t version{base_format_version};
+    std::uint32_t version{store_format_version};
     std::uint32_t compatible_flags{0};
     std::uint32_t incompatible_flags{0};
     Guid writer{};      // of a log; else unknown

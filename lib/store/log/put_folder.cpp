@@ -60,16 +60,6 @@ std::optional<std::uint64_t> PutFolders::parse_name(std::string_view name) {
     return put_folder_name(id) == name ? std::optional(id) : std::nullopt;
 }
 
-std::string PutFolders::name_of(std::uint64_t id) {
-    return put_folder_name(id);
-}
-
-std::optional<PutFolders::StagedName> PutFolders::parse_staged_name(std::string_view name) {
-    const auto group = parse_group_folder(name.substr(0, group_digits));
-    if (!group || !is_staged_name(name)) return std::nullopt;
-    return StagedName{*group, name.substr(group_digits + 1)};
-}
-
 Result<std::string> PutFolders::stage(FileSystem& files,
                                       StorageKind storage,
                                       const GroupHash& group,

@@ -17,12 +17,6 @@ class PutFolders {
     PutFolders(const StoreOptions& options, std::uint64_t id);
     // The id in the name of a put's folder.
     [[nodiscard]] static std::optional<std::uint64_t> parse_name(std::string_view name);
-    [[nodiscard]] static std::string name_of(std::uint64_t id);
-    struct StagedName {
-        GroupHash group{};
-        std::string_view name;  // in the group's folder
-    };
-    [[nodiscard]] static std::optional<StagedName> parse_staged_name(std::string_view name);
 
     // Makes the folder if necessary. Returns the path of the file that becomes `name` of the group.
     [[nodiscard]] Result<std::string> stage(FileSystem& files,

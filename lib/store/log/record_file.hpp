@@ -53,8 +53,6 @@ class RecordFile {
     // Appends a commit frame for the first `size` bytes.
     void on_synced(std::uint64_t size);
     void on_sync_failed() { broken_ = true; }
-    // The following changes reach the disk all at once, with the next rewrite.
-    void defer_to_rewrite() { broken_ = true; }
 
     // The file is mostly outdated, or is not to be trusted: somebody writes the content that
     // begin_rewrite() gives to a new file and renames it over this one. What is set meanwhile goes

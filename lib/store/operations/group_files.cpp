@@ -82,15 +82,6 @@ void GroupFiles::run_memory_work(const std::function<bool(const Group&)>& is_hel
     }
 }
 
-void GroupFiles::checkpoint_for_rollback() {
-    for (const auto& group : groups_) {
-        // The flush of a write buffer brings its own checkpoint.
-        if (group->phase == Group::Phase::open && group->flush.first_buffered == 0 &&
-            std::exchange(group->has_evicted_ended, false))
-            groups_.schedule_work(*group).checkpoint = true;
-    }
-}
-
 Buffer GroupFiles::checkpoint_of(const Group& group) const {
     std::vector<Arrival> retained;
     visit_retained(group, [&](const SampleIndex::Entry& entry, const SampleIndex& /*index*/) {

@@ -31,10 +31,6 @@ class GroupFiles : private GroupFilesParts {
     [[nodiscard]] bool run_now(Group& group, Out& out);
     // Skips the groups whose files must stay as they are.
     void run_memory_work(const std::function<bool(const Group&)>& is_held, Out& out);
-    // Releases up to 0.8.3 recover the samples behind a checkpoint with
-    // EvictionOrder::oldest_first. Schedules a checkpoint for each group in which they would evict
-    // other samples.
-    void checkpoint_for_rollback();
     // The groups whose folders were removed since the last call.
     [[nodiscard]] std::vector<GroupHandle> take_removed_groups() {
         return std::exchange(removed_groups_, {});

@@ -35,8 +35,6 @@ class GroupLifecycle : private GroupLifecycleParts {
     void answer_waiting(Group& group, Out& out);
     // The group is being loaded or removed, and that will end without an operator's help.
     [[nodiscard]] bool is_in_transition(const Group& group) const;
-    // Before a put stages its first file.
-    [[nodiscard]] Status admit(const BeginPut& put) { return recovery_.admit(put); }
     void remove_group(const RemoveGroup& command, Out& out);
     void set_group_type(const SetGroupType& command, Out& out);
     void update_keys(const Reconfigure& command, Out& out);

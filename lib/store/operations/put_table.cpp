@@ -19,17 +19,15 @@ tl::unexpected<Error> unknown_put() {
 void PutTable::begin(BeginPut command) {
     reporter_.advance_to(command.now);
     const std::uint64_t id = command.id;
-    Status admitted = lifecycle_.admit(command);
-    const auto put = puts_.try_emplace(
+    puts_.try_emplace(
         id, std::make_unique<Put>(StagedPutParts{*this, counter_, quota_}, std::move(command)));
-    if (!admitted) put.first->second->outcome = std::move(admitted);
 }
 
 void PutTable::add(const PutSamples& command, Out& out) {
     const auto found = puts_.find(command.id);
     if (found == puts_.end()) return out.push_back(PutAnswered{command.ticket, unknown_put()});
     Put& put = *found->second;
-    Status done = put.outcome ? put.staged.add(command.piece) : put.outcome;
+    Status done = put.staged.add(command.piece);
     if (done) done = TopicReplacement(*this, put.staged, {}).check_limits();
     if (!done) {
         put.request.ticket = command.ticket;
@@ -43,7 +41,7 @@ void PutTable::commit(CommitPut command, Out& out) {
     if (found == puts_.end()) return out.push_back(PutAnswered{command.ticket, unknown_put()});
     Put& put = *found->second;
     put.request = std::move(command);
-    if (auto done = put.outcome ? put.staged.close() : put.outcome; !done)
+    if (auto done = put.staged.close(); !done)
         return finish(put, tl::unexpected(done.error()), out);
     proceed(put, out);
 }

@@ -46,7 +46,7 @@ FeedPins UnpinLog::feed() const {
         for (const StoredVersion& version : versions) {
             if (!version.is_readable_pin()) continue;
             pins.pinned.push_back({version.topic, version.name.number, pin_id_of(version)});
-            // An earlier release may have pinned it again.
+            // The file's name counts, even if the stored list of unpins still has the pin.
             std::erase(pins.unpinned, pins.pinned.back().id);
         }
     }

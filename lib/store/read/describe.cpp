@@ -41,7 +41,6 @@ GroupStatus status_of(const StoreContext& store,
                                group.on_disk() ? writer.synced : writer.known.greatest(),
                                writer.retired,
                                writer.expires,
-                               writer.rejected,
                                newest[place]});
         one.payload_bytes += writer.payload_bytes;
     }
@@ -55,7 +54,6 @@ GroupStatus status_of(const StoreContext& store,
     one.degraded = !one.trouble.empty();
     one.damaged_files += group.damaged_files;
     one.forbidden = group.forbidden;
-    one.withholding = group.withholding;
     const StorageMedia& media = store.options_.media;
     const bool wears = group.on_disk() ? !media.is_store_in_memory : media.is_runtime_on_disk;
     if (wears || !media.is_store_in_memory) one.disk_written = group.wear.total();

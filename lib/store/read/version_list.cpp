@@ -100,7 +100,7 @@ VersionList list_versions(const StoreContext& store,
         const bool is_restored = is_whole && current_digest == version.summary.digest;
         const bool is_repeated =
             is_whole && !newer[version.storage].insert(version.summary.digest).second;
-        // A file that could not be read may be whole: of a newer format, or behind an I/O error.
+        // A file that could not be read may be whole, behind an I/O error.
         bool is_kept = version.name.is_pinned || !is_whole;
         if (!is_kept && !is_not_replaced && !is_repeated) {
             is_kept = true;
@@ -160,7 +160,7 @@ std::vector<DamagedVersion> list_damaged_versions(const StoreContext& store,
     std::vector<DamagedVersion> damaged;
     for (const auto& [hash, all] : versions.all()) {
         for (const StoredVersion& version : all) {
-            if (!version.is_damaged || version.is_newer) continue;
+            if (!version.is_damaged) continue;
             damaged.push_back({topic_of(store, all),
                                version.name.number,
                                versions.path_of(version),

@@ -25,7 +25,7 @@ struct VersionList {
                                             const VersionTable& versions,
                                             const std::string& topic);
 
-// Of all topics. A version of a newer format is not damaged.
+// Of all topics.
 [[nodiscard]] std::vector<DamagedVersion> list_damaged_versions(const StoreContext& store,
                                                                 const VersionTable& versions);
 // The names of the writers' publishers for people, each once.

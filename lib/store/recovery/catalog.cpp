@@ -161,17 +161,6 @@ std::uint64_t GroupLoader::largest_unsynced_log() const {
 
 Result<bool> GroupLoader::step(Out& out) {
     out_ = &out;
-    Result<bool> complete = read_next();
-    if (complete || complete.error().code != Errc::version ||
-        !formats_.withhold_late(group_.hash, out))
-        return complete;
-    reset();
-    skipped_.clear();
-    begun_ = group_.has_folder = false;
-    return false;
-}
-
-Result<bool> GroupLoader::read_next() {
     if (!begun_) {
         if (auto done = begin(); !done) return tl::unexpected(std::move(done.error()));
     }
@@ -191,7 +180,7 @@ Result<bool> GroupLoader::read_next() {
     // Instances that were split have been joined, and may exceed their depth.
     if (collected_.has_new_keys) evictor_.trim_histories(group_);
     finish_writers();
-    group_.damaged_files = skipped_.size() + group_.set_aside + withheld_files_;
+    group_.damaged_files = skipped_.size() + group_.set_aside;
     return true;
 }
 
@@ -219,24 +208,6 @@ void GroupLoader::reset() {
     next_segment_.clear();
     checkpoint_ = {};
     collected_ = {};
-}
-
-void GroupLoader::list_withheld() {
-    const auto withheld = formats_.withheld().find(group_.hash);
-    if (withheld == formats_.withheld().end() || withheld->second.segments.empty()) return;
-    unread_ = withheld->second.segments;
-    withheld_files_ = unread_.size();
-    for (const UnreadSegment& segment : unread_) {
-        std::uint32_t& next = next_segment_[segment.name.writer];
-        next = std::max(next, segment.name.segment + 1);
-        group_.taken_segments.try_emplace(segment.name.writer);
-    }
-    group_.withholding = formats_.explain(group_.meta.key.topic);
-    // A purge or a put needs a folder for its checkpoint, which covers the withheld samples too.
-    if (group_.has_folder || segments_.is_read_only() || !files_.make_directory(group_.folder))
-        return;
-    GroupWork& work = groups_.schedule_work(group_);
-    group_.has_folder = work.make_folder = work.meta = true;
 }
 
 Status GroupLoader::list_folder() {
@@ -319,8 +290,6 @@ Status GroupLoader::load_checkpoint() {
 
 Status GroupLoader::begin() {
     reset();
-    if (!group_.has_folder) formats_.admit(group_.meta);
-    list_withheld();
     if (group_.has_folder) {
         if (auto done = list_folder(); !done) return done;
         if (auto done = load_checkpoint(); !done) return done;
@@ -441,7 +410,7 @@ Status GroupLoader::load_log(const FoundLog& log) {
     std::ranges::sort(collected_.evicted);
     // Segments are read in order. One of an older format does not grow any more.
     const SourceWriter& writer = group_.writers[index];
-    if (log.is_buffer || scan->header.version < base_format_version || scan->header.salt == 0 ||
+    if (log.is_buffer || scan->header.version < store_format_version || scan->header.salt == 0 ||
         has_older_order || sink.has_other_contract || segments_[id].file.patch ||
         segments_[id].file.holds_tail())
         segments_.seal(log.is_buffer ? writer.buffers : writer.logs);

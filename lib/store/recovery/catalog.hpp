@@ -4,7 +4,6 @@
 
 #include "store/log/checkpoint.hpp"
 #include "store/log/recent_file.hpp"
-#include "store/recovery/newer_formats.hpp"
 #include "store/recovery/repeated_samples.hpp"
 #include "store/recovery/write_ahead_replay.hpp"
 #include "store/tables/arbiter.hpp"
@@ -27,7 +26,6 @@ struct RecoveryParts : StoreContext {
     Evictor& evictor_;
     VersionTable& versions_;
     Takeovers& takeovers_;
-    NewerFormats& formats_;
 
     // A CorruptLog event for the place where the scan ended, with `more` fields.
     void report_damage(Out& out,
@@ -51,7 +49,7 @@ class GroupLoader : private RecoveryParts {
     [[nodiscard]] const Group& group() const { return group_; }
 
     // Reads the next log; true when the group is complete. After an error the group is not to be
-    // used. Errors: version (a fallback of a newer format), io.
+    // used. Errors: version (a file of a newer format), io.
     Result<bool> step(Out& out);
     // Takes all that was read out of the tables.
     void reset();
@@ -84,13 +82,10 @@ class GroupLoader : private RecoveryParts {
     // A new log is synced before it is longer: it has its segment, and repeats what others wait
     // for.
     [[nodiscard]] std::uint64_t largest_unsynced_log() const;
-    // Takes the segments that a newer file withholds for unread ones.
-    void list_withheld();
     Status list_folder();
     void list_buffer();
     Status load_checkpoint();
     Status begin();
-    Result<bool> read_next();
     // Zero where that cannot be said.
     [[nodiscard]] Arrival first_arrival(const FoundLog& log) const;
     // Both succeed if the file alone is unusable: the group is loaded without it.
@@ -138,7 +133,6 @@ class GroupLoader : private RecoveryParts {
     std::set<std::string> told_;  // files that an event named
     bool begun_{false};
     std::size_t next_log_{0};
-    std::size_t withheld_files_{0};
     std::vector<FoundLog> found_;
     std::vector<DirectoryEntry> listing_;  // of the folder
     std::set<std::string> skipped_;      // left in place: unreadable, misplaced, or we only look on

@@ -9,12 +9,12 @@ namespace durability::store {
 
 struct LoadedStore {
     LoadedStore(FileSystem& file_system, StoreOptions store_options)
-        : options(std::move(store_options)), files(file_system, options) {}
+        : files(file_system), options(std::move(store_options)) {}
     LoadedStore(const LoadedStore&) = delete;
     LoadedStore& operator=(const LoadedStore&) = delete;
 
+    FileSystem& files;
     StoreOptions options;
-    FallbackView files;
     DirectoryLock lock{files, options};
     RecordFile records;
     RecentFile recent;
@@ -27,9 +27,8 @@ struct LoadedStore {
     Evictor evictor{groups, segments, queue};
     VersionTable versions{files, options, reporter};
     Takeovers takeovers{options, segments, versions};
-    NewerFormats formats{{files, options, reporter, records, arrivals}};
     Recovery recovery{
-        {context, records, recent, arrivals, queue, evictor, versions, takeovers, formats}};
+        {context, records, recent, arrivals, queue, evictor, versions, takeovers}};
 };
 
 }  // namespace durability::store

@@ -3,6 +3,7 @@
 #include "store/log/folders.hpp"
 #include "store/log/group_meta.hpp"
 #include "store/log/put_folder.hpp"
+#include "store/recovery/format_check.hpp"
 #include "store/recovery/record_salvage.hpp"
 
 #include <fmt/format.h>
@@ -85,7 +86,7 @@ bool is_domain_file(std::string_view name) {
 }  // namespace
 
 Status Recovery::recover(const Progress& progress, Out& out) {
-    if (auto done = formats_.survey(segments_.is_read_only(), out); !done) return done;
+    if (auto done = check_formats(files_, options_, reporter_, out); !done) return done;
     if (!segments_.is_read_only()) {
         if (auto done = recover_records(out); !done) return done;
         if (!options_.memory_directory.empty())
@@ -95,12 +96,10 @@ Status Recovery::recover(const Progress& progress, Out& out) {
         };
         if (auto done = recover_puts(files_, options_, on_unreadable); !done) return done;
     }
-    if (auto done = formats_.merge_fallbacks(segments_.is_read_only(), out); !done) return done;
     if (auto done = recover_recent(out); !done) return done;
     versions_.load(segments_.is_read_only(), out);
     if (auto done = recover_folder(StorageKind::disk, progress, out); !done) return done;
-    if (auto done = recover_folder(StorageKind::memory, progress, out); !done) return done;
-    return add_withheld_groups(out);
+    return recover_folder(StorageKind::memory, progress, out);
 }
 
 Status Recovery::recover_group(Group& group, Out& out) {
@@ -178,17 +177,13 @@ Status Recovery::recover_recent(Out& out) {
         return refuse_newer(path, replay->scan);
     if (replay) patches_ = std::move(replay->patches);
     if (read_only) return {};
-    const auto is_withheld = [this](const auto& segment) {
-        return formats_.withholds(segment.first, segment.second);
-    };
-    bool is_kept = formats_.has_write_ahead_log();
+    bool is_kept = false;
     if (!replay && replay.error().code != Errc::not_found) {
         // Segments may grow from here on, so no later start may replay this file.
         if (!is_unreadable(replay.error()) ||
             set_aside(layout::recent, tl::unexpected(replay.error()), out) == path)
             return tl::unexpected(replay.error());
-    } else if (replay &&
-               (!replay->is_complete || std::ranges::any_of(replay->segments, is_withheld))) {
+    } else if (replay && !replay->is_complete) {
         is_kept = true;
         if (replay->is_damaged())
             report_damage(out, path, replay->scan, {{"action", "left as it is"}});
@@ -217,10 +212,9 @@ Status Recovery::recover_records(Out& out) {
     }
     if (scan || is_unreadable(scan.error())) {
         salvage_records(files_, set_aside(layout::records, scan, out), records_);
-        formats_.begin_records();
     } else if (scan.error().code != Errc::not_found) {
         return tl::unexpected(scan.error());
-    } else if (!formats_.begin_records()) {
+    } else {
         const auto entries = files_.list(options_.disk_directory);
         if (!entries) return tl::unexpected(entries.error());
         // An earlier start may have quarantined the file, and found no space for a new one.
@@ -395,21 +389,6 @@ bool Recovery::remove_if_litter(const std::string& folder,
         remove_leftover(join(folder, entry.name));
     std::ignore = files_.remove_directory(folder);
     return true;
-}
-
-Status Recovery::add_withheld_groups(Out& out) {
-    for (const auto& [hash, withheld] : formats_.withheld()) {
-        const std::optional<GroupMeta>& meta = withheld.meta;
-        if (!meta || withheld.segments.empty() || groups_.find(meta->key) != nullptr) continue;
-        auto group =
-            std::make_unique<Group>(withheld.on_disk ? StorageKind::disk : StorageKind::memory);
-        group->hash = hash;
-        group->folder = folder_of(options_, hash, group->place());
-        group->meta = *meta;
-        group->meta.storage = group->place();
-        if (auto loaded = load(std::move(group), out); !loaded) return loaded;
-    }
-    return {};
 }
 
 }  // namespace durability::store

@@ -21,12 +21,10 @@ class Recovery : private RecoveryParts {
     [[nodiscard]] bool has_failed() const { return load_failed_; }
     // The folder of a group may hold samples, and is not served.
     [[nodiscard]] bool has_unread_folders() const {
-        return !unread_folders_.empty() || !formats_.withheld().empty();
+        return !unread_folders_.empty();
     }
     // The folders that were left alone at the start, and that no group has opened since.
     [[nodiscard]] std::vector<std::string> unread_folders() const;
-    // See NewerFormats::admit().
-    [[nodiscard]] Status admit(const BeginPut& put) { return formats_.admit(put); }
     // Reads one segment. Returns the group if that completed it, else null.
     [[nodiscard]] Group* load_slice(Out& out);
     void load_first(GroupHandle handle);
@@ -52,8 +50,6 @@ class Recovery : private RecoveryParts {
     Result<bool> restore_meta(Group& group, const std::optional<ScanResult>& own, Out& out);
     [[nodiscard]] bool remove_if_litter(const std::string& folder,
                                         const std::vector<DirectoryEntry>& entries);
-    // For the withheld groups that have no fallback yet.
-    Status add_withheld_groups(Out& out);
 
     Patches patches_;
     std::vector<std::string> unread_folders_;

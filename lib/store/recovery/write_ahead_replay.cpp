@@ -226,7 +226,6 @@ Result<WriteAheadReplay> replay_write_ahead_log(FileSystem& files,
     });
     for (std::size_t i = 0; i < segments.size(); ++i) {
         SegmentRecords& records = segments[i];
-        replay.segments.emplace_back(records.place.group, records.place.log);
         if (!sorted[i]) {
             // A null patch: the segment must not be used before it has what it lacks.
             replay.patches[records.path()] = nullptr;

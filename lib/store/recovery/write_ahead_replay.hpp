@@ -7,8 +7,6 @@
 
 #include <map>
 #include <string>
-#include <utility>
-#include <vector>
 
 namespace durability::store {
 
@@ -19,7 +17,6 @@ struct WriteAheadReplay {
     ScanResult scan;
     Patches patches{};       // for the segments that were not written
     bool is_complete{true};  // false: the log still has the only copy of something
-    std::vector<std::pair<GroupHash, LogName>> segments{};  // for which the log has records
 
     [[nodiscard]] bool is_damaged() const {
         return scan.verdict == TailVerdict::damaged || scan.verdict == TailVerdict::foreign;

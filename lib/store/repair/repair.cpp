@@ -247,25 +247,18 @@ Result<RepairReport> repair(FileSystem& files,
     store.options.key_finders = options.key_finders;
     if (options.dry_run) store.segments.set_read_only();
     Status done = options.dry_run ? Status{} : store.lock.lock(options.directory);
-    // A merge needs the memory folder too.
-    store.formats.set_fallbacks(NewerFormats::Fallbacks::keep);
+    if (done) done = check_formats(files, store.options, store.reporter, out);
     Repairer repairer(store);
     if (done) done = repairer.repair_write_ahead_logs();
     if (done) done = store.recovery.recover({}, out);
     if (done && !options.dry_run) done = store.records.sync();
     if (!done) return tl::unexpected(done.error());
-    const auto entries = store.files.list(options.directory);
+    const auto entries = files.list(options.directory);
     if (!entries) return tl::unexpected(entries.error());
     done = repairer.put_away_write_ahead_logs(*entries);
     if (done) done = repairer.repair_records(*entries);
     if (done) done = repairer.repair_groups(*entries, on_work);
     if (!done) return tl::unexpected(done.error());
-    for (const NewerFile& newer : store.formats.files()) {
-        RepairedFile& file = repairer.report.files.emplace_back();
-        file.path = newer.path;
-        file.topic = newer.topic;
-        file.reason = newer_format_text(newer.format);
-    }
     return std::move(repairer.report);
 }
 

@@ -1,6 +1,5 @@
 #include "store/repair/verify.hpp"
 
-#include "store/log/fallback_view.hpp"
 #include "store/log/group_meta.hpp"
 #include "store/log/layout.hpp"
 #include "store/log/record_file.hpp"
@@ -78,7 +77,7 @@ class Verifier {
     Status walk(const std::string& folder, unsigned depth) {
         auto entries = files_.list(folder);
         if (!entries) return tl::unexpected(std::move(entries.error()));
-        const std::string own_name(without_fallback(folder.substr(folder.find_last_of('/') + 1)));
+        const std::string own_name = folder.substr(folder.find_last_of('/') + 1);
         auto group = parse_group_folder(own_name);
         if (!group) group = parse_buffer_folder(own_name);
         for (const DirectoryEntry& entry : *entries) {
@@ -86,7 +85,7 @@ class Verifier {
             one.path = join(folder, entry.name);
             Status done;
             if (entry.kind == FileKind::directory && depth > 0 &&
-                is_folder_of_ours(without_fallback(entry.name))) {
+                is_folder_of_ours(entry.name)) {
                 one.role = FileRole::folder;
                 done = walk(one.path, depth - 1);
                 if (done) continue;
@@ -112,7 +111,7 @@ class Verifier {
         if (parse_log_name(name)) return FileRole::log;
         if (name == layout::meta) return FileRole::meta;
         if (name == layout::checkpoint) return FileRole::checkpoint;
-        if (without_fallback(name) == layout::records) return FileRole::records;
+        if (name == layout::records) return FileRole::records;
         if (name == layout::recent) return FileRole::recent;
         if (parse_version_name(name)) return FileRole::version;
         if (is_unfinished_version(name)) return FileRole::leftover;

@@ -83,7 +83,7 @@ Ownership::StrengthOf Arbiter::strengths(const Candidate& sample) const {
         if (!index) return weakest;
         const SourceWriter& writer = group_.writers[*index];
         if (const auto strength = writer.known_strength()) return *strength;
-        // An older release does not say how strong the writer was, so a live owner keeps its value.
+        // The other daemon's store lacks the writer's strength, so a live owner keeps its value.
         return sample.from_daemon && *index == sample.writer
                    ? weakest
                    : writer.policies.strength(group_.meta);

@@ -112,7 +112,6 @@ Displaced retain_in(Group& group,
     Displaced displaced =
         retain(index, group.meta.key.keyed, contract, *entry, key, evicted, ends_elsewhere, order);
     if (displaced.ended.empty()) return displaced;
-    group.has_evicted_ended = true;
     for (const auto& history : group.histories)
         follow_disposes(history->index, displaced, evicted);
     return displaced;

@@ -84,7 +84,6 @@ struct SourceWriter {
     SequenceNumber passed;           // the greatest that it sent and that needs no storing
     SequenceNumber synced;           // everything known up to it was on disk together
     WriterPolicies policies;
-    std::uint64_t rejected{0};  // samples, since the store was opened
     ReplacedInstances replaced;
     // When the state that it holds began: with its first sample, with that of a predecessor whose
     // values it repeats, or when its map last shrank. See VersionSummary::lifetime.
@@ -200,7 +199,6 @@ struct Group {
     // names.
     std::unordered_map<Guid, std::uint32_t> taken_segments;
     UnreadSamples unread;
-    Withholding withholding;  // written by GroupLoader
     FlushState flush;
     Replacements replacements;
     WearMeter wear;
@@ -226,7 +224,6 @@ struct Group {
     bool is_being_replaced{false};    // the running job commits a put, which has its own checkpoint
     bool is_withheld{false};          // see WithholdGroup
     bool key_unresolved_told{false};
-    bool has_evicted_ended{false};  // see GroupFiles::checkpoint_for_rollback()
     bool has_dropped{false};        // see SamplesStored
     bool lacks_rule{false};         // see OpenGroup; set by SegmentTable
     Arrival released_through{0};    // see ReleaseDisposes

@@ -100,8 +100,6 @@ void VersionTable::load_file(const VersionName& name, StorageKind storage, Out& 
         version.describe((*reader)->description());
         version.summary = (*reader)->summary();
         version.file_size = (*reader)->file_size();
-    } else if (reader.error().code == Errc::version) {
-        version.is_damaged = version.is_newer = true;  // NewerFormats has reported it
     } else {
         if (const auto file = files_.open(path_of(version), OpenMode::read_only))
             version.file_size = (*file)->size().value_or(0);

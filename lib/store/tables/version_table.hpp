@@ -25,7 +25,7 @@ struct StoredVersion {
     }
     // Whether it may give way when that storage lacks space.
     [[nodiscard]] bool is_spare_in(StorageKind place) const {
-        return is_saved && !name.is_pinned && !is_newer && storage == place;
+        return is_saved && !name.is_pinned && storage == place;
     }
 
     VersionName name{};  // the number is 0 until the file is begun
@@ -42,7 +42,6 @@ struct StoredVersion {
     bool is_saved{false};        // the file is complete, and on disk also durable
     bool is_damaged{false};      // the file cannot be used; maybe only its name and size are known
     bool is_corrupt{false};      // damaged in its bytes, and not merely unreadable
-    bool is_newer{false};        // not damaged in fact, but of a newer format; only purged
     // The file was written or read when its state was replaced, so covers() need not read it.
     bool is_confirmed{false};
     StorageKind storage{StorageKind::disk};

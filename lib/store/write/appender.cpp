@@ -308,7 +308,6 @@ void Appender::reject(Group& group,
                       SequenceNumber number,
                       std::string_view reason) {
     group.writers[index].known.insert(number);
-    ++group.writers[index].rejected;
     SamplesDropped& rejected = rejected_[group.handle];
     rejected.group = group.handle;
     rejected.limit = reason;

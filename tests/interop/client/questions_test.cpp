@@ -5,7 +5,6 @@
 #include "support/keystore.hpp"
 
 #include <csignal>
-#include <cstdlib>
 
 namespace durability::interop::client_wire {
 
@@ -67,40 +66,6 @@ TEST_CASE("the clients of a discovery server get answers", "[server]") {
     world.kill_daemon();
     world.start_daemon();
     CHECK(late.history() == 1);
-}
-
-TEST_CASE("the wait for the history says when the daemon is too old") {
-    const Vendor vendor = GENERATE(from_range(both_vendors));
-    CAPTURE(name(vendor));
-    World world;
-    // Up to 0.9, a daemon announces its role and no protocol.
-    const auto old =
-        world.subscriber(Vendor::fastdds, {"--property", "durabilityd.role=replay", "--stay"});
-    CHECK(Client(world, vendor, "reader").ask("history 60000") == "unsupported");
-}
-
-// upgrade/roll_back.sh runs this one.
-TEST_CASE("the headers and a new daemon work beside a daemon of an older release",
-          "[.older_release]") {
-    const char* const folder =
-        std::getenv("DURABILITYD_OLDER_RELEASE");  // NOLINT(concurrency-mt-unsafe)
-    REQUIRE(folder != nullptr);
-    const Vendor vendor = GENERATE(from_range(both_vendors));
-    CAPTURE(name(vendor));
-    World old(table_rule());
-    World fresh(old.domain(), table_rule(), "");
-    old.start_daemon_with({"sh", "-c", R"(shift; exec "$0/durabilityd" "$@")", folder});
-    old.start_daemon();
-    CHECK(Client(old, vendor, "reader").ask("history 60000") == "unsupported");
-    fresh.start_daemon();
-    Client writer(old, vendor, "writer durable");
-    writer.await_matches(2);
-    REQUIRE(writer.store(1) == "ok");
-    CHECK(test::wait_until([&] { return kept_samples(old, "Table") == 1; }, patience));
-    writer.end();
-    CHECK(Client(old, vendor, "reader").history() == 1);
-    CHECK_THAT(run_tool(fresh, {"sync", "--timeout", "1s"}), Catch::Contains("no other member"));
-    CHECK_THAT(old.daemon().output(), !Catch::Contains("MalformedMessage"));
 }
 
 TEST_CASE("samples are stored while a crashed reader is still matched") {

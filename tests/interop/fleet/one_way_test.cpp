@@ -8,7 +8,6 @@
 #include "store/fs/posix_file_system.hpp"
 #include "store/log/record_file.hpp"
 #include "support/file_content.hpp"
-#include "support/newer_format.hpp"
 
 #include <catch2/catch.hpp>
 #include <fmt/format.h>
@@ -581,28 +580,11 @@ TEST_CASE("a delivery that stored nothing outlasts the loss of the records, for 
     World& world = robot.world();
     world.stop_daemon();
     const std::string path = world.state_directory() / "0/records.log";
-    const auto while_rolled_back = [&](const std::function<void()>& action) {
-        const std::string records = test::content_of(path);
-        const Buffer newer = test::as_newer({records.begin(), records.end()}, true);
-        std::ofstream(path) << std::string(newer.begin(), newer.end());
-        world.start_daemon();
-        action();
-        world.stop_daemon();
-        std::ofstream(path) << records;
-        world.start_daemon();
-    };
-    SECTION("a rollback") {
-        while_rolled_back([] {});
-        late_number(robot, {1});
-        world.stop_daemon();
-        while_rolled_back([&] { publish_again(*publisher, robot); });
-        check_only_unconfined_get(robot, {1}, site_map);
-    }
-    SECTION("a quarantined file") {
-        std::filesystem::rename(path, path + ".corrupt");
-        world.start_daemon();
-        late_number(robot, {1});
-    }
+    std::filesystem::rename(path, path + ".corrupt");
+    world.start_daemon();
+    late_number(robot, {1});
+    publish_again(*publisher, robot);
+    check_only_unconfined_get(robot, {1}, site_map);
 }
 
 TEST_CASE("a copy that a failing disk could not drop is not uploaded") {

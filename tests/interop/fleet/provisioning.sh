@@ -202,8 +202,8 @@ case_revocation_lasts() {
     systemctl restart nats-server
     only_the_lost_stay_out
 
-    echo "An older release enrolls the name."
-    sed -i '/users: \[/a { user: "CN=r1" }' $config
+    echo "The configuration alone returns to a backup."
+    cp first.conf $config
     as_site 69 status --check
     expect 'r1: RevocationIncomplete'
     fleet 0 enroll site
@@ -520,10 +520,6 @@ case_expired() {
 }
 
 case_restart() {
-    released_fleet
-    fleet 0 enroll site
-    grep -qx Restart=always $drop_in || fail "a released fleet gets no restart"
-    erase_server
     fleet 0 init 127.0.0.1
     grep -qx Restart=always $drop_in || fail "init sets up no restart"
     : >$drop_in

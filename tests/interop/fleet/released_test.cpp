@@ -1,4 +1,4 @@
-// The server's storage and a robot's card, as release 0.9.0 left them.
+// The server's storage and a robot's card, as a release left them.
 #include "interop/upgrade/released.hpp"
 
 #include "computer.hpp"
@@ -17,15 +17,15 @@ using nlohmann::json;
 
 namespace {
 
-Lines recorded(std::string_view prefix) {
-    return released_lines("8b536544/fleet-state.txt", prefix);
+Lines recorded(const std::string& release, std::string_view prefix) {
+    return released_lines(release + "/fleet-state.txt", prefix);
 }
 
 // Restarts the server on the recorded storage, and leaves the robot's files in `card`.
-void unpack(NatsServers& servers) {
+void unpack(NatsServers& servers, const std::string& release) {
     servers.kill(0);
     servers.erase_storage(0);
-    const std::string archive = test::source_path("tests/released/8b536544/fleet-state.tar.gz");
+    const std::string archive = test::source_path("tests/released/" + release + "/fleet-state.tar.gz");
     need_success({"tar", {"-xzf", archive, "--no-same-owner", "-C", servers.path("")}, {}});
     fs::rename(servers.path("disk"), servers.path("storage-0"));
     servers.start(0);
@@ -61,10 +61,10 @@ Lines states_on_server(const NatsServers& servers) {
 }
 
 // The recorded `served /map [5]`, in the notation of store-*.txt.
-Lines recorded_maps() {
+Lines recorded_maps(const std::string& release) {
     const std::regex map(R"(served (\S+) \[(\d+)\])");
     Lines lines;
-    for (const std::string& line : recorded("served "))
+    for (const std::string& line : recorded(release, "served "))
         lines.insert(std::regex_replace(line, map, "served rt$1 1 0:$2 disposed=[]"));
     return lines;
 }
@@ -82,25 +82,33 @@ Lines pinned_maps(const World& world) {
     return lines;
 }
 
-}  // namespace
-
-TEST_CASE("the fleet's stream of release 0.9.0 is listed whole", "[servers]") {
-    NatsServers servers(1, "r17");
-    unpack(servers);
-    CHECK(states_on_server(servers) == recorded("server "));
-    auto members = json_members("json `status` ", ask_server(servers, {"status"}));
-    members.merge(json_members("json `history` ", ask_server(servers, {"history", "r17"})));
-    Lines missing = recorded("json ");
-    std::erase_if(missing, [&](const std::string& line) { return members.contains(line); });
-    CHECK(missing == Lines{});
+Lines missing_from(const std::set<std::string>& found, Lines expected) {
+    std::erase_if(expected, [&](const std::string& line) { return found.contains(line); });
+    return expected;
 }
 
-TEST_CASE("a robot of release 0.9.0 has its maps and its pin, with its card or a new one",
+}  // namespace
+
+TEST_CASE("the fleet's stream of a release is listed whole", "[servers]") {
+    const std::string release = GENERATE("8b536544", "bcd11f60");
+    CAPTURE(release);
+    NatsServers servers(1, "r17");
+    unpack(servers, release);
+    CHECK(states_on_server(servers) == recorded(release, "server "));
+    auto members = json_members("json `status` ", ask_server(servers, {"status"}));
+    members.merge(json_members("json `history` ", ask_server(servers, {"history", "r17"})));
+    for (const char* prefix : {"json `status` ", "json `history` "})
+        CHECK(missing_from(members, recorded(release, prefix)) == Lines{});
+}
+
+TEST_CASE("a robot of a release has its maps and its pin, with its card or a new one",
           "[servers]") {
     const bool has_new_card = GENERATE(false, true);
     CAPTURE(has_new_card);
+    const std::string release = GENERATE("8b536544", "bcd11f60");
+    CAPTURE(release);
     NatsServers servers(1, "r17");
-    unpack(servers);
+    unpack(servers, release);
     if (has_new_card) {
         fs::remove_all(servers.path("card/state"));
         fs::remove_all(servers.path("card/fleet"));
@@ -120,9 +128,17 @@ TEST_CASE("a robot of release 0.9.0 has its maps and its pin, with its card or a
             return status.at("last_heard") != last_heard && status.at("up_to_date") == true;
         },
         patience));
-    check_served(*world, recorded_maps());
-    CHECK(pinned_maps(*world) == recorded("pin "));
-    CHECK(states_on_server(servers) == recorded("server "));
+    check_served(*world, recorded_maps(release));
+    CHECK(pinned_maps(*world) == recorded(release, "pin "));
+    CHECK(states_on_server(servers) == recorded(release, "server "));
+    if (release == "bcd11f60") {
+        const std::string prefix = "json `durabilityctl status` ";
+        const auto is_reported = [&] {
+            const auto members = json_members(prefix, json::parse(ask_daemon(*world, {"status"})));
+            return missing_from(members, recorded(release, prefix)).empty();
+        };
+        CHECK(test::wait_until(is_reported, patience));
+    }
     for (const char* event : {"LedgerDamaged", "NameInUse", "TopicSent", "PinSent", "PinDeleted"}) {
         CAPTURE(event);
         CHECK_FALSE(robot.has_said(event));

@@ -1,5 +1,4 @@
-// The JSON members, metrics, event fields and exit statuses of all releases are still there.
-#include "interop/faults.hpp"
+// The JSON members, metrics, event fields and exit statuses of the last release are still there.
 #include "interop/json_members.hpp"
 #include "released.hpp"
 
@@ -127,20 +126,6 @@ class Observed {
     std::set<std::string> lines_;
 };
 
-Lines names_of_releases() {
-    Lines names = released_lines("b994c7c/names.txt");
-    // Where the releases contradict each other, the later one holds.
-    for (const char* line : {"exit `topics --domain 9` 0",
-                             "kept after `purge live` 0",
-                             "line `topics --names` rt/map"})
-        REQUIRE(names.erase(line) == 1);
-    names.merge(released_lines("abe10f1/names.txt"));
-    names.merge(released_lines("04dbdaa/names.txt"));
-    names.merge(released_lines("fe44bb8/names.txt"));
-    names.merge(released_lines("8b536544/names.txt"));
-    return names;
-}
-
 enum class Stage {
     reading,
     removing,
@@ -167,27 +152,18 @@ std::set<std::string> commands_of(const Lines& names, Stage stage) {
     return commands;
 }
 
-// The values of one member in all rows of `durabilityctl topics` or `writers`, as "topic=value".
-Lines column(const World& world, const std::string& table, const char* member) {
-    Lines values;
-    const json reply = json::parse(ask_daemon(world, {table}));
-    for (const json& row : reply.at(table))
-        values.insert(row.value("topic", "") + '=' + row.at(member).dump());
-    return values;
-}
-
 }  // namespace
 
-TEST_CASE("every output name of the releases is still there") {
-    const Lines names = names_of_releases();
-    ReleasedWorld world("8b536544/store-sigterm");
+TEST_CASE("every output name of the last release is still there") {
+    Lines names = released_lines("bcd11f60/names.txt");
+    names.merge(released_lines("bcd11f60/inherited/names.txt"));
+    ReleasedWorld world("bcd11f60/store-sigterm");
     std::filesystem::create_directory(world.directory() / "conf.d");  // for `keep`
-    // The releases had these limits by default, and without one the JSON value is "unlimited".
+    // The release had these limits by default, and without one the JSON value is "unlimited".
     world.configure("",
-                    std::regex_replace(
-                        test::content_of(test::source_path("tests/released/8b536544/store.yaml")),
-                        std::regex("default_contract: \\{"),
-                        "$& max_samples: 10000, max_instances: 10000,"));
+                    std::regex_replace(released_config("bcd11f60"),
+                                       std::regex("default_contract: \\{"),
+                                       "$& max_samples: 10000, max_instances: 10000,"));
     // The store has each writer's end as a monotonic time, and `ended_ns` is omitted for a time in
     // the future. A year is more than the uptime of the machine that recorded the store.
     world.start_daemon_with({"unshare", "--time", "--monotonic", "31536000"});
@@ -217,44 +193,6 @@ TEST_CASE("every output name of the releases is still there") {
     run(Stage::offline);
     observed.add_help_and_catalog();
     CHECK(observed.missing() == "");
-}
-
-TEST_CASE("a topic counts as degraded while the disk refuses its samples") {
-    World world;
-    world.start_daemon();
-    const Source small(world, "small", Kind::persistent, 1, "100");
-    Source large(world, "large", Kind::persistent, 1, "50000");
-    const auto metric_is = [&](int value) {
-        return run_tool(world, {"metrics"})
-                   .find(fmt::format("\ndurabilityd_topics_degraded{{domain=\"{}\"}} {}\n",
-                                     world.domain(),
-                                     value)) != std::string::npos;
-    };
-    limit_file_size(world.daemon().pid(), 32UL << 10U);
-    large.write(1);
-    require_event(world, "StoreDegraded");
-    CHECK(metric_is(1));
-    CHECK(column(world, "topics", "degraded") == Lines{"large=true", "small=false"});
-    unlimit_file_size(world.daemon().pid());
-    REQUIRE(large.acknowledged());
-    CHECK(metric_is(0));
-    CHECK(column(world, "topics", "degraded") == Lines{"large=false", "small=false"});
-}
-
-TEST_CASE("rejected samples are counted for their writer") {
-    World world(
-        "  - topic: \"*\"\n"
-        "    serve: transient_local\n"
-        "    contract: { history: keep_all, max_samples: 4, cleanup_delay: infinite }\n",
-        "limits: { sample_size: 64KiB }\n");
-    world.start_daemon();
-    for (const char* options : {"--topic full --count 3",
-                                "--topic full --count 6",
-                                "--topic large --count 4 --sizes 100000,100,100000,100000"})
-        meet(*publish(
-                 world, Vendor::cyclone, fmt::format("--durability-service keep_all {}", options)),
-             Fate::ended);
-    CHECK(column(world, "writers", "rejected") == Lines{"full=0", "full=5", "large=3"});
 }
 
 }  // namespace names_test

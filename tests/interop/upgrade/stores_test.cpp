@@ -108,19 +108,22 @@ TEST_CASE("the stores of all releases are dumped and served whole", "[cpu:50]") 
                                        "fe44bb8/store-sigterm",
                                        "fe44bb8/store-sigkill",
                                        "8b536544/store-sigterm",
-                                       "8b536544/store-sigkill");
+                                       "8b536544/store-sigkill",
+"bcd11f60/store-sigterm",
+"bcd11f60/store-sigkill");
     CAPTURE(store);
     ReleasedWorld world(store);
     world.start_daemon();
     check_served(world, released_lines(store + ".txt", "served "));
     check_stored(world, released_lines(store + ".txt", "stored "));
-    if (store.starts_with("fe44bb8") || store.starts_with("8b536544")) {
+    const bool has_states = store.starts_with("8b536544") || store.starts_with("bcd11f60");
+    if (has_states || store.starts_with("fe44bb8")) {
         for (const auto& [topic, lines] : by_topic(released_lines(store + ".txt", "version ")))
             CHECK(listed_versions(world, topic) == lines);
         for (const auto& [topic, lines] : by_topic(released_lines(store + ".txt", "ended ")))
             CHECK(ended_writers(world, topic) == lines);
     }
-    if (store.starts_with("8b536544")) {
+    if (has_states) {
         for (const auto& [topic, lines] : by_topic(released_lines(store + ".txt", "state ")))
             CHECK(topic_states(world, topic) == lines);
     }

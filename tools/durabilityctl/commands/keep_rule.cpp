@@ -205,7 +205,7 @@ Status check_as_asked(const RuleForTopic& general,
         return decided_by(general, topic);
     if (arguments.each_node && !general.each_node)
         return lacks_option(general, topic, "each_node: true");
-    if (arguments.hold && general.hold && general.hold != arguments.hold)
+    if (arguments.hold && general.hold != *arguments.hold)
         return lacks_option(general, topic, "hold: " + format_duration(*arguments.hold));
     if (arguments.flush && general.flush != *arguments.flush)
         return lacks_option(general, topic, "flush: " + format_duration(*arguments.flush));

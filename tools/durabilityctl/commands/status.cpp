@@ -78,7 +78,7 @@ Outcome watch(const Arguments& arguments, control::StatusReply first) {
 // A stalled peer, an earlier loss, or a limit that no publisher meets any more is no reason to
 // restart the daemon, or to keep nodes from starting.
 bool cannot_store(const TopicLine& topic) {
-    return topic.state == TopicState::failed || topic.is_degraded ||
+    return topic.state == TopicState::failed || topic.state == TopicState::degraded ||
            (topic.state == TopicState::full && topic.publishers > 0);
 }
 

@@ -19,15 +19,6 @@ namespace {
 
 constexpr Duration wait_interval = std::chrono::milliseconds{200};
 
-Availability availability_of(const TopicStatus& group, bool is_confined) {
-    if (group.availability != Availability::unknown)
-        return is_confined ? group.confined_availability : group.availability;
-    // Until its restart after an upgrade, the daemon may be an older one.
-    const bool has_samples =
-        group.retained_samples > 0 && !group.withheld && group.state != TopicState::stored;
-    return has_samples ? Availability::served : Availability::empty;
-}
-
 struct Prospect {
     Availability availability{Availability::empty};  // `served` if any group of the topic is
     Duration hold_left{infinite_duration};           // the least of those groups
@@ -62,7 +53,7 @@ Result<Prospect> ask_availability(const control::DaemonAddress& daemon,
     for (const DomainStatus& domain : domains) {
         for (const TopicStatus& group : domain.topics) {
             if (std::ranges::count(names, group.topic) == 0) continue;
-            const Availability found = availability_of(group, is_confined);
+            const Availability found = is_confined ? group.confined_availability : group.availability;
             if (found == Availability::served || result.availability == Availability::empty)
                 result.availability = found;
             if (found != Availability::served) continue;

@@ -112,10 +112,7 @@ Result<TopicSources> find_topic(const Arguments& arguments,
     if (arguments.domain >= 0) daemon.domain = static_cast<std::uint32_t>(arguments.domain);
     auto histories = control::history(daemon, topic);
     if (histories) return found_by_daemon(arguments, *std::move(histories));
-    // Until its restart after an upgrade, the daemon may not know the request.
-    const Errc code = histories.error().code;
-    if (code == Errc::invalid_argument || without_daemon == WithoutDaemon::read_store)
-        return find_in_store(arguments, topic);
+    if (without_daemon == WithoutDaemon::read_store) return find_in_store(arguments, topic);
     return with_advice(arguments, histories.error());
 }
 

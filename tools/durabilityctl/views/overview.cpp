@@ -32,10 +32,8 @@ std::string line_name(const TopicStatus& topic, std::uint32_t domain, bool sever
     return text;
 }
 
-// Before 0.9.0 a daemon reported no availability, and only crash cover as withheld.
 bool is_released_by_keep(const TopicStatus& topic) {
-    return is_withheld(topic) && (topic.availability == Availability::crash_cover ||
-                                  topic.availability == Availability::unknown);
+    return is_withheld(topic) && topic.availability == Availability::crash_cover;
 }
 
 // Whether the stored values would stay unserved however their publishers had ended.
@@ -58,7 +56,6 @@ TopicLine line_of(const TopicStatus& topic, std::uint32_t domain, std::string na
     line.publishers = topic.publishers;
     line.late_readers = topic.readers;
     line.state = topic.state;
-    line.is_degraded = topic.degraded || topic.state == TopicState::degraded;
     line.withheld = is_withheld(topic);
     line.state_text = state_label(topic.state, line.withheld);
     if (topic.state == TopicState::gone && topic.unpublished.count() >= 0)

@@ -50,7 +50,6 @@ struct TopicLine {
     std::string why_withheld{};  // see withholding_reason()
     bool is_released_by_keep{false};
     std::string keep_command{};  // see keep_suggestion()
-    bool is_degraded{false};     // also where `state` names another problem first
     bool is_uncovered{false};    // a latched ROS 2 topic to which `keep` can give crash cover
 };
 

@@ -318,8 +318,6 @@ Status enroll_members(const Arguments& arguments) {
     if (!done) return done;
     if (*config != *present) print(fmt::format("Back up {} again.\n", authority_folder));
     note_earlier_bundles(users_of(*present), *names, *revocations);
-    // The `init` of 0.8 did not do this.
-    if (auto added = set_up_server_restart(); !added) warn("warning: " + added.error().text());
     // Also without a change, because an earlier enroll may have ended before its reload.
     const auto reloaded = reload_unit(server_unit);
     if (!reloaded) return tl::unexpected(reloaded.error());

@@ -228,19 +228,12 @@ std::vector<Subject> users_of(std::string_view config) {
 }
 
 std::string with_current_subjects(std::string config, const Revocations& revocations) {
-    std::vector<Subject> taken = users_of(config);
     const std::vector<ConfigUser> users = users_in(config);
     // From the end, so that the other offsets stay true.
     for (auto user = users.rbegin(); user != users.rend(); ++user) {
         const Subject current = revocations.current(user->subject.name);
         if (user->subject.generation >= current.generation) continue;
-        // The `enroll` of 0.8 adds a revoked subject beside the current one, and the server
-        // refuses two users with one name.
-        const std::string name = std::ranges::count(taken, current) == 0
-                                     ? current.text()
-                                     : fmt::format("revoked {} {}", current.name, user->offset);
-        config.replace(user->offset, user->subject.text().size(), name);
-        taken.push_back(current);
+        config.replace(user->offset, user->subject.text().size(), current.text());
     }
     return config;
 }
