@@ -271,6 +271,7 @@ void App::write_metrics() {
     metrics_file_ = std::make_unique<MetricsFile>(
         runtime_->context(),
         path,
+        std::chrono::seconds{15},
         [this](auto done) { with_metrics(control::MetricsFormat::prometheus, std::move(done)); },
         [this, path](const Error& error) {
             Event event;
@@ -377,8 +378,8 @@ std::string refusal_text(const Error& error) {
     }
     std::string text = error.text();
     if (error.code != Errc::permission) return text;
-    text += format_advice(
-        "; the daemon's user has to own its folders and all files in them (sudo chown -R)");
+    text +=
+        format_advice("; the daemon's user has to own its folders and all files in them ({chown})");
     const bool is_in_home = error.detail.find(" /home/") != std::string::npos ||
                             error.detail.find(" /root/") != std::string::npos;
     if (is_in_home && installation().has_unit) {

@@ -17,7 +17,6 @@ namespace durability::daemon {
 namespace {
 
 constexpr auto stuck_after = std::chrono::seconds{10};
-constexpr auto write_interval = std::chrono::seconds{15};
 constexpr auto patience_at_end = std::chrono::seconds{1};
 
 }  // namespace
@@ -76,9 +75,11 @@ struct MetricsFile::Lane {
 
 MetricsFile::MetricsFile(boost::asio::io_context& context,
                          std::string path,
+                         std::chrono::nanoseconds interval,
                          AskPage ask_page,
                          Failed failed)
     : timer_(context),
+      interval_(interval),
       ask_page_(std::move(ask_page)),
       lane_(std::make_shared<Lane>(context, std::move(path), std::move(failed))),
       thread_([lane = lane_] { Lane::run(lane); }) {
@@ -105,7 +106,7 @@ void MetricsFile::tick() {
             Error{Errc::io, 0, fmt::format("write {}: the disk does not answer", lane_->path)});
     }
     stuck_told_ = stuck;
-    timer_.expires_after(write_interval);
+    timer_.expires_after(interval_);
     timer_.async_wait([this](const boost::system::error_code& error) {
         if (!error) tick();
     });

@@ -23,6 +23,7 @@ class MetricsFile {
 
     MetricsFile(boost::asio::io_context& context,
                 std::string path,
+                std::chrono::nanoseconds interval,
                 AskPage ask_page,
                 Failed failed);
     MetricsFile(const MetricsFile&) = delete;
@@ -37,6 +38,7 @@ class MetricsFile {
     void tick();
 
     boost::asio::steady_timer timer_;
+    std::chrono::nanoseconds interval_;
     AskPage ask_page_;
     std::shared_ptr<Lane> lane_;
     std::thread thread_;

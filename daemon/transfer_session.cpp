@@ -144,7 +144,8 @@ void TransferSession::on_description(const Buffer& bytes) {
     if (!description || description->topic != request_.topic)
         return refuse(
             {Errc::invalid_argument, 0, "the description is malformed, or of another topic"});
-    const PutOptions options{request_.mode, request_.origin, request_.dry_run, request_.confined};
+    const PutOptions options{
+        request_.mode, request_.origin, request_.dry_run, request_.confined, request_.stood};
     const auto put = transfers_->begin_put(*description, options);
     if (!put) return refuse(put.error());
     put_ = *put;

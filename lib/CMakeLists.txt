@@ -28,6 +28,7 @@ durability_layer(base LIBRARIES fmt::fmt Boost::headers PRIVATE PkgConfig::LIBMD
 set_source_files_properties(base/xml.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 durabilityd_verify_headers(durability_base ${CMAKE_CURRENT_SOURCE_DIR}/include include/durability/*.hpp)
 durability_layer(model LAYERS base)
+durability_layer(host LAYERS model)
 durability_layer(wire LAYERS model)
 durability_layer(types LAYERS wire LIBRARIES PRIVATE PkgConfig::LIBMD)
 durability_layer(rtps LAYERS wire)
@@ -35,9 +36,9 @@ durability_layer(discovery LAYERS rtps types)
 durability_layer(security LAYERS discovery LIBRARIES PRIVATE OpenSSL::Crypto)
 durability_layer(participant LAYERS security)
 durability_layer(store LAYERS model LIBRARIES Threads::Threads)
-durability_layer(config LAYERS types LIBRARIES PRIVATE ${durabilityd_yaml_target})
+durability_layer(config LAYERS types host LIBRARIES PRIVATE ${durabilityd_yaml_target})
 durability_layer(service LAYERS participant store config)
-durability_layer(net LAYERS participant LIBRARIES Boost::headers Threads::Threads)
+durability_layer(net LAYERS participant host LIBRARIES Boost::headers Threads::Threads)
 durability_layer(control LAYERS model LIBRARIES PRIVATE nlohmann_json::nlohmann_json)
 durability_layer(exchange LAYERS model LIBRARIES Threads::Threads PRIVATE PkgConfig::LIBZSTD PkgConfig::LIBLZ4
     PkgConfig::LIBDEFLATE)
@@ -59,7 +60,7 @@ endif()
 
 # All layers in one archive, for programs that embed the service (lib/decisions/008). The
 # programs of this project link the layers themselves.
-foreach(layer base model wire types rtps discovery security participant store config service net runtime)
+foreach(layer base model host wire types rtps discovery security participant store config service net runtime)
     list(APPEND durability_objects $<TARGET_OBJECTS:durability_${layer}>)
 endforeach()
 add_library(durability STATIC ${durability_objects})

@@ -1,5 +1,7 @@
 #include "base/advice.hpp"
 
+#include <fmt/args.h>
+
 #include <utility>
 
 namespace durability {
@@ -8,11 +10,6 @@ namespace {
 Installation& own_installation() {
     static Installation own;
     return own;
-}
-
-void reword(std::string& text, std::string_view from, std::string_view to) {
-    for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at + to.size()))
-        text.replace(at, from.size(), to);
 }
 
 }  // namespace
@@ -25,39 +22,33 @@ const Installation& installation() {
     return own_installation();
 }
 
-std::string fit_advice(std::string_view literal, const Installation& target) {
-    std::string text(literal);
-    if (target.is_image) {
-        reword(text, "sudo systemctl restart durabilityd", "restart the container");
-        // A repair needs a stopped daemon, and the container ends with its daemon.
-        reword(text, "durabilityctl repair'", "durabilityctl repair' in a new container");
-        reword(text, "(sudo chown -R)", "(chown -R, on the host)");
-    }
-    if (!target.has_unit) {
-        reword(text, "sudo systemctl restart durabilityd", "stop the daemon and start it again");
-        reword(text, " 'systemctl cat durabilityd' shows it.", "");
-        reword(text, " (`systemctl cat durabilityd` shows it)", "");
-        reword(text, " run `sudo systemctl daemon-reload` and", "");
-    }
-    if (!target.uses_sudo) {
-        reword(text, "Most commands need sudo. ", "");
-        reword(text, "with sudo", "as root");
-        // With env, the command also works where no shell reads it, as in `docker exec`.
-        reword(text, "sudo ROS_", "env ROS_");
-        reword(text, "sudo ", "");
-    } else if (!target.sudo_folder.empty()) {
-        for (const char* tool : {"durabilityctl ", "durability-fleet "})
-            reword(text, fmt::format(" {}", tool), fmt::format(" {}{}", target.sudo_folder, tool));
-    }
-    return text;
-}
+std::string vformat_advice(std::string_view literal, std::span<const std::string> arguments) {
+    const Installation& own = installation();
+    const std::string sudo = own.uses_sudo ? "sudo " : "";
+    const std::string tools = own.uses_sudo ? own.sudo_folder : "";
+    const std::string ctl = sudo + tools + "durabilityctl";
+    std::string restart = sudo + "systemctl restart durabilityd";
+    if (!own.has_unit) restart = "stop the daemon and start it again";
+    if (own.is_image) restart = "restart the container";
 
-std::string fit_command(std::string_view command) {
-    for (const std::string_view head : {"sudo durabilityctl ", "sudo durability-fleet "}) {
-        if (command.starts_with(head))
-            return fit_advice(head, installation()).append(command.substr(head.size()));
-    }
-    return std::string(command);
+    fmt::dynamic_format_arg_store<fmt::format_context> values;
+    for (const std::string& argument : arguments)
+        values.push_back(argument);
+    const auto name = [&values](const char* key, const std::string& value) {
+        values.push_back(fmt::arg(key, value));
+    };
+    name("ctl", ctl);
+    name("fleet", sudo + tools + "durability-fleet");
+    name("sudo", sudo);
+    // With env, the command also works where no shell reads it, as in `docker exec`.
+    name("env", own.uses_sudo ? "sudo" : "env");
+    name("tools", tools);
+    name("as_root", own.uses_sudo ? "with sudo" : "as root");
+    name("restart", restart);
+    // A repair needs a stopped daemon, and the container ends with its daemon.
+    name("repair", "'" + ctl + " repair'" + (own.is_image ? " in a new container" : ""));
+    name("chown", own.is_image ? "chown -R, on the host" : sudo + "chown -R");
+    return fmt::vformat(literal, values);
 }
 
 }  // namespace durability

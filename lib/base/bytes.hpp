@@ -1,10 +1,14 @@
 // Views of bytes and the buffers that own them.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
+#include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -64,5 +68,16 @@ class Payload {
 
 // Lower-case hexadecimal digits, two for each byte.
 [[nodiscard]] std::string to_hex(ByteView bytes);
+[[nodiscard]] bool is_lower_hex(std::string_view text);
+// Both take only what to_hex() writes. The second takes exactly `Size` bytes.
+[[nodiscard]] std::optional<std::string> parse_hex(std::string_view digits);
+template <std::size_t Size>
+[[nodiscard]] std::optional<std::array<std::uint8_t, Size>> parse_hex(std::string_view digits) {
+    const auto bytes = parse_hex(digits);
+    if (!bytes || bytes->size() != Size) return std::nullopt;
+    std::array<std::uint8_t, Size> octets{};
+    std::memcpy(octets.data(), bytes->data(), Size);
+    return octets;
+}
 
 }  // namespace durability

@@ -2,6 +2,8 @@
 
 #include <optional>
 
+#include <fnmatch.h>
+
 namespace durability {
 namespace {
 
@@ -50,6 +52,10 @@ std::optional<std::size_t> match_one(std::string_view pattern, std::size_t at, c
 }
 
 }  // namespace
+
+bool matches_pattern(const std::string& pattern, std::string_view name) {
+    return ::fnmatch(pattern.c_str(), std::string(name).c_str(), FNM_NOESCAPE) == 0;
+}
 
 bool glob_matches(std::string_view pattern, std::string_view text) {
     std::size_t at = 0;

@@ -6,11 +6,14 @@
 
 namespace durability {
 
-// fnmatch(3) without escapes and without special treatment of dots and slashes. A pattern that
-// takes much more steps than both have characters matches nothing: foreign patterns are harmless.
+// For what users write, in rules, commands and the fleet's lists: fnmatch(3) without escapes.
+[[nodiscard]] bool matches_pattern(const std::string& pattern, std::string_view name);
+
+// For patterns from the network: without character classes, and one that takes many more steps than
+// both texts have characters matches nothing.
 [[nodiscard]] bool glob_matches(std::string_view pattern, std::string_view text);
 
-// Whether glob_matches() would treat any character of `name` specially.
+// Whether `name` has a wildcard.
 [[nodiscard]] bool is_pattern(std::string_view name);
 
 // A name that the pattern matches. Without `has_sets`, brackets are plain characters, as in

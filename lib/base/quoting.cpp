@@ -41,6 +41,10 @@ std::string dollar_quoted(std::string_view text) {
     return word + "'";
 }
 
+std::string as_operand(std::string_view text) {
+    return (text.starts_with('-') ? "-- " : "") + shell_word(text);
+}
+
 }  // namespace
 
 std::string shell_word(std::string_view text) {
@@ -54,15 +58,16 @@ std::string shell_word(std::string_view text) {
     return word + "'";
 }
 
-std::string shell_command(std::string_view command, std::string_view operand) {
-    return fmt::format("{} {}{}",
-                       fit_command(command),
-                       operand.starts_with('-') ? "-- " : "",
-                       shell_word(operand));
+std::string ctl_command(std::string_view verb, std::string_view operand) {
+    return format_advice("{ctl} {0} {1}", verb, as_operand(operand));
+}
+
+std::string fleet_command(std::string_view verb, std::string_view operand) {
+    return format_advice("{fleet} {0} {1}", verb, as_operand(operand));
 }
 
 std::string cited(const std::string& command) {
-    const std::string fitted = fit_command(command);
+    const std::string fitted = command;
     return fitted.find('\'') == std::string::npos ? fmt::format("'{}'", fitted) : fitted;
 }
 

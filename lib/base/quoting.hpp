@@ -10,8 +10,10 @@ namespace durability {
 // invalid UTF-8 are escaped in $'...', so the result is also safe to print.
 [[nodiscard]] std::string shell_word(std::string_view text);
 
-// `command` followed by its last operand as a shell word, after "--" if it looks like an option.
-[[nodiscard]] std::string shell_command(std::string_view command, std::string_view operand);
+// A command of durabilityctl or of durability-fleet, as this installation runs it. `verb` may have
+// options. The operand becomes a shell word, after "--" if it looks like an option.
+[[nodiscard]] std::string ctl_command(std::string_view verb, std::string_view operand);
+[[nodiscard]] std::string fleet_command(std::string_view verb, std::string_view operand);
 
 // A command inside a sentence: in single quotes, unless it has quotes of its own. Outer quotes
 // would cancel those if they were copied along.

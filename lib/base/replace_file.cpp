@@ -6,9 +6,11 @@
 
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
 
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 namespace durability {
@@ -21,33 +23,51 @@ tl::unexpected<Error> failed(const char* what, const std::string& path) {
     return fail(code, fmt::format("{} {}", what, path), reason);
 }
 
-Status write_and_rename(const std::string& path, std::string_view text, unsigned mode, bool syncs) {
-    const std::string beside = path + ".tmp";
-    UniqueFd file(::open(
-        beside.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, mode));
-    if (!file) return failed("write", beside);
-    Status status;
-    if (::fchmod(file.get(), mode) != 0) status = failed("write", beside);
-    while (status && !text.empty()) {
-        const ssize_t written = ::write(file.get(), text.data(), text.size());
-        if (written < 0 && errno == EINTR) continue;
-        if (written < 0) status = failed("write", beside);
+// Both return false with errno set.
+bool write_text(int file, std::string_view text) {
+    while (!text.empty()) {
+        const ssize_t written = ::write(file, text.data(), text.size());
+        if (written < 0 && errno != EINTR) return false;
         if (written > 0) text.remove_prefix(static_cast<std::size_t>(written));
     }
-    if (status && syncs && ::fsync(file.get()) != 0) status = failed("write", beside);
-    if (status && ::rename(beside.c_str(), path.c_str()) != 0) status = failed("write", path);
-    if (!status) ::unlink(beside.c_str());
-    return status;
+    return true;
+}
+
+bool set_access(int file, const FileAccess& access) {
+    const FileAccess as_made;
+    // The daemon's unit forbids the call.
+    const bool has_owner = access.user != as_made.user || access.group != as_made.group;
+    return (!has_owner || ::fchown(file, access.user, access.group) == 0) &&
+           ::fchmod(file, access.mode) == 0 &&
+           (access.acl.empty() ||
+            ::fsetxattr(file, acl_attribute, access.acl.data(), access.acl.size(), 0) == 0);
+}
+
+Status write_and_rename(const std::string& path,
+                        std::string_view text,
+                        const FileAccess& access,
+                        bool syncs) {
+    std::string beside = path.substr(0, path.rfind('/') + 1) + ".durability-XXXXXX";
+    const UniqueFd file(::mkostemp(beside.data(), O_CLOEXEC));
+    if (!file) return failed("write", path);
+    if (set_access(file.get(), access) && write_text(file.get(), text) &&
+        (!syncs || ::fsync(file.get()) == 0) && ::rename(beside.c_str(), path.c_str()) == 0)
+        return {};
+    auto error = failed("write", path);
+    ::unlink(beside.c_str());
+    return error;
 }
 
 }  // namespace
 
-Status replace_file(const std::string& path, std::string_view text, unsigned mode) {
-    return write_and_rename(path, text, mode, false);
+Status replace_file(const std::string& path, std::string_view text, const FileAccess& access) {
+    return write_and_rename(path, text, access, false);
 }
 
-Status replace_file_durably(const std::string& path, std::string_view text) {
-    const Status renamed = write_and_rename(path, text, 0644, true);
+Status replace_file_durably(const std::string& path,
+                            std::string_view text,
+                            const FileAccess& access) {
+    const Status renamed = write_and_rename(path, text, access, true);
     return renamed ? sync_parent(path) : renamed;
 }
 

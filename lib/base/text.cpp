@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <limits>
 #include <vector>
 
@@ -28,34 +27,6 @@ constexpr std::array<Unit, 7> duration_units{{{"d", 86'400'000'000'000},
                                               {"ns", 1}}};
 constexpr std::array<Unit, 4> size_units{
     {{"TiB", 1ULL << 40U}, {"GiB", 1ULL << 30U}, {"MiB", 1ULL << 20U}, {"KiB", 1ULL << 10U}}};
-
-struct Quantity {
-    std::uint64_t number{0};
-    std::string_view suffix;
-};
-
-// Digits and what follows them. "010" is refused: to some readers it is eight.
-std::optional<Quantity> split_quantity(std::string_view text) {
-    Quantity quantity;
-    const char* const end = text.data() + text.size();
-    const auto [stop, error] = std::from_chars(text.data(), end, quantity.number);
-    if (error != std::errc{}) return std::nullopt;
-    if (text.front() == '0' && stop - text.data() > 1) return std::nullopt;
-    quantity.suffix = text.substr(static_cast<std::size_t>(stop - text.data()));
-    return quantity;
-}
-
-template <std::size_t N>
-std::optional<std::uint64_t> scaled(const Quantity& quantity,
-                                    const std::array<Unit, N>& units,
-                                    std::uint64_t max) {
-    for (const Unit& unit : units) {
-        if (unit.suffix != quantity.suffix) continue;
-        if (quantity.number > max / unit.factor) return std::nullopt;
-        return quantity.number * unit.factor;
-    }
-    return std::nullopt;
-}
 
 template <std::size_t N>
 std::string in_largest_unit(std::uint64_t value, const std::array<Unit, N>& units) {
@@ -88,13 +59,8 @@ std::size_t edit_distance(std::string_view a, std::string_view b) {
 }
 
 void append_escaped_octets(std::string& out, std::string_view octets) {
-    constexpr std::string_view digits = "0123456789abcdef";
-    for (const char c : octets) {
-        const auto octet = static_cast<unsigned char>(c);
-        out += "\\x";
-        out += digits[octet >> 4U];
-        out += digits[octet & 0x0fU];
-    }
+    for (const char c : octets)
+        out += fmt::format("\\x{:02x}", static_cast<unsigned char>(c));
 }
 
 // One character or one octet that is none, as printable() shows it.
@@ -124,18 +90,6 @@ std::string escaped(std::string_view text, const CodePoint& c) {
 
 }  // namespace
 
-std::optional<Duration> parse_duration(std::string_view text) {
-    if (text == "infinite") return infinite_duration;
-    if (text == "0") return Duration::zero();
-    const auto quantity = split_quantity(text);
-    if (!quantity) return std::nullopt;
-    // The largest count means infinite and is written that way only.
-    const auto max = static_cast<std::uint64_t>(infinite_duration.count()) - 1;
-    const auto count = scaled(*quantity, duration_units, max);
-    if (!count) return std::nullopt;
-    return Duration(static_cast<Duration::rep>(*count));
-}
-
 std::string format_duration(Duration duration) {
     if (duration == infinite_duration) return "infinite";
     if (duration == Duration::zero()) return "0s";
@@ -144,16 +98,6 @@ std::string format_duration(Duration duration) {
     auto count = static_cast<std::uint64_t>(duration.count());
     if (negative) count = std::uint64_t{0} - count;
     return (negative ? "-" : "") + in_largest_unit(count, duration_units);
-}
-
-std::optional<std::uint64_t> parse_size(std::string_view text) {
-    constexpr std::uint64_t none = std::numeric_limits<std::uint64_t>::max();
-    if (text == "unlimited") return none;
-    const auto quantity = split_quantity(text);
-    if (!quantity) return std::nullopt;
-    if (!quantity->suffix.empty()) return scaled(*quantity, size_units, none - 1);
-    if (quantity->number == none) return std::nullopt;
-    return quantity->number;
 }
 
 std::string format_size(std::uint64_t bytes) {

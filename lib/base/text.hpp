@@ -1,4 +1,4 @@
-// Text for people: quantities with units both ways, the closest known word, foreign text made safe.
+// Text for people: quantities with units, the closest known word, foreign text made safe.
 #pragma once
 
 #include "base/time.hpp"
@@ -11,16 +11,11 @@
 
 namespace durability {
 
-// "250ms", "10s", "5min", "2h", "7d", "0", "infinite" (infinite_duration). Nothing for anything
-// else, negative or too large values included.
-[[nodiscard]] std::optional<Duration> parse_duration(std::string_view text);
-// The shortest exact form that parse_duration reads back.
 [[nodiscard]] std::string format_duration(Duration duration);
 // Rounded down to one unit, for reading: "12 s", "5 min", "3 h", "4 d".
 [[nodiscard]] std::string brief_duration(Duration duration);
 
-// Bytes: "64KiB", "1MiB", "2GiB", a plain number; "unlimited" is UINT64_MAX.
-[[nodiscard]] std::optional<std::uint64_t> parse_size(std::string_view text);
+// The same for bytes: "64KiB", a plain number, or "unlimited" for UINT64_MAX.
 [[nodiscard]] std::string format_size(std::uint64_t bytes);
 // For reading, with one decimal where it is rounded: "17 B", "1.5 KiB", "2.0 GiB".
 [[nodiscard]] std::string rounded_size(std::uint64_t bytes);

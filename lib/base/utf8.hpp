@@ -16,6 +16,7 @@ struct CodePoint {
 // above U+10FFFF are not UTF-8.
 [[nodiscard]] CodePoint decode_utf8(std::string_view text);
 
+// U+FFFD stands for a surrogate or a value above U+10FFFF.
 void append_utf8(std::string& text, char32_t character);
 
 // The text itself, with U+FFFD for every octet that is not UTF-8.

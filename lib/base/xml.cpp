@@ -1,5 +1,7 @@
 #include "base/xml.hpp"
 
+#include "base/strings.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -49,7 +51,7 @@ class XmlTreeBuilder {
         if (!self.refusal_.empty()) return;
         XmlElement element = std::move(self.open_.back());
         self.open_.pop_back();
-        element.text = std::string(without_outer_space(element.text));
+        element.text = std::string(trimmed(element.text));
         if (self.open_.empty())
             self.root_ = std::move(element);
         else
@@ -94,20 +96,6 @@ Result<XmlElement> parse_xml(ByteView xml) {
     while (text.ends_with('\0'))
         text.pop_back();
     return XmlTreeBuilder().build(text);
-}
-
-std::string_view without_outer_space(std::string_view text) {
-    const auto first = text.find_first_not_of(xml_space);
-    if (first == std::string_view::npos) return {};
-    return text.substr(first, text.find_last_not_of(xml_space) + 1 - first);
-}
-
-std::string in_upper_case(std::string_view text) {
-    std::string upper(text);
-    for (char& c : upper) {
-        if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
-    }
-    return upper;
 }
 
 }  // namespace durability

@@ -23,7 +23,4 @@ struct XmlElement {
 // Refuses a DOCTYPE, and with it all entities but the predefined ones, and deep nesting.
 [[nodiscard]] Result<XmlElement> parse_xml(ByteView xml);
 
-[[nodiscard]] std::string_view without_outer_space(std::string_view text);
-[[nodiscard]] std::string in_upper_case(std::string_view text);
-
 }  // namespace durability

@@ -1,6 +1,6 @@
 #include "config/command_topics.hpp"
 
-#include "config/quantity.hpp"
+#include "base/strings.hpp"
 #include "model/ros_names.hpp"
 #include "wire/occupancy_grid.hpp"
 

@@ -1,5 +1,6 @@
 #include "config/cyclone_profile.hpp"
 
+#include "base/strings.hpp"
 #include "config/cyclone_sources.hpp"
 #include "config/profile_interfaces.hpp"
 #include "config/profile_ports.hpp"
@@ -13,7 +14,7 @@ namespace {
 
 // `modes` is a value of AllowMulticast in lower case. Source-specific multicast is only for data.
 bool allows_discovery_group(const std::string& modes) {
-    return std::ranges::any_of(split_list(modes, ','), [](const std::string& mode) {
+    return std::ranges::any_of(split_list(modes, ","), [](const std::string& mode) {
         return mode != "false" && mode != "ssm";
     });
 }
@@ -86,7 +87,7 @@ class CycloneSettings {
             add_once(entries, given == nullptr ? "" : entry_for(*given, reader_.value(given)));
         }
         if (const ProfileElement* list = unusual("General/NetworkInterfaceAddress", "auto")) {
-            for (const std::string& text : split_list(reader_.value(list), ','))
+            for (const std::string& text : split_list(reader_.value(list), ","))
                 add_once(entries, entry_for(*list, text));
         }
         if (std::ranges::count(entries, "") == 0) {
@@ -113,7 +114,7 @@ class CycloneSettings {
         constexpr std::array<std::string_view, 6> known{
             "default", "true", "false", "spdp", "asm", "ssm"};
         std::string modes = reader_.word(element);
-        for (const std::string& mode : split_list(modes, ',')) {
+        for (const std::string& mode : split_list(modes, ",")) {
             if (std::ranges::count(known, mode) > 0) continue;
             reader_.skip(*element, "Cyclone DDS has no such mode. Write true, false or spdp.");
             return {};
@@ -154,7 +155,7 @@ class CycloneSettings {
     void read_peers() {
         for (const ProfileElement* list : elements_at(domain_, "Discovery/Peers")) {
             for (const ProfileElement* address : elements_named(*list, "Address")) {
-                for (const std::string& entry : split_list(reader_.value(address), ','))
+                for (const std::string& entry : split_list(reader_.value(address), ","))
                     read_peer(*address, entry);
             }
         }

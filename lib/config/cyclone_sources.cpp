@@ -1,6 +1,6 @@
 #include "config/cyclone_sources.hpp"
 
-#include "config/quantity.hpp"
+#include "base/strings.hpp"
 
 #include <fmt/format.h>
 
@@ -67,7 +67,7 @@ void respell_children(ProfileElement& parent, bool is_inline) {
     const auto* const section =
         std::ranges::find(cyclone_sections, parent.name, &CycloneSection::name);
     if (section == cyclone_sections.end()) return;
-    const std::vector<std::string> names = split_list(section->children, ' ');
+    const std::vector<std::string> names = split_list(section->children, " ");
     for (ProfileElement& child : parent.children) {
         respell(child, names, is_inline);
         if (child.name == "DDSI2E" || child.name == "DDSI2") child.name = "Domain";
@@ -80,7 +80,7 @@ void report_unknown_children(const ProfileElement& parent, ProfileReader& reader
     const auto* const section =
         std::ranges::find(cyclone_sections, parent.name, &CycloneSection::name);
     if (section == cyclone_sections.end() || !section->is_complete) return;
-    const std::vector<std::string> names = split_list(section->children, ' ');
+    const std::vector<std::string> names = split_list(section->children, " ");
     const std::vector<std::string_view> known(names.begin(), names.end());
     for (const ProfileElement& child : parent.children) {
         reader.report_unknown(child, known);

@@ -1,7 +1,7 @@
 #include "config/fastdds_environment.hpp"
 
 #include "base/regular_file.hpp"
-#include "base/xml.hpp"
+#include "base/strings.hpp"
 #include "config/document.hpp"
 
 #include <fmt/format.h>
@@ -19,7 +19,7 @@ Status apply_fastdds_environment(const std::string& path, RosEnvironment& enviro
         return fail(Errc::invalid_argument, fmt::format("{} is not a JSON object", path));
     for (std::size_t i = 0; i < root.keys.size(); ++i) {
         // The document has its keys in lower case.
-        const std::string name = in_upper_case(root.keys[i].scalar.text);
+        const std::string name = upper_case(root.keys[i].scalar.text);
         if (root.items[i].kind == Node::Kind::scalar &&
             (name == "ROS_DISCOVERY_SERVER" || name == "ROS2_EASY_MODE" ||
              name == "FASTDDS_BUILTIN_TRANSPORTS"))

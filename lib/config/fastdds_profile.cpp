@@ -1,5 +1,6 @@
 #include "config/fastdds_profile.hpp"
 
+#include "base/strings.hpp"
 #include "config/fastdds_transports.hpp"
 #include "config/profile_ports.hpp"
 #include "model/host_port.hpp"
@@ -82,7 +83,7 @@ class ParticipantSettings {
 
     void report_unknown_elements() {
         for (const auto& [path, children] : fastdds_sections) {
-            const std::vector<std::string> names = split_list(children, ' ');
+            const std::vector<std::string> names = split_list(children, " ");
             const std::vector<std::string_view> known(names.begin(), names.end());
             for (const ProfileElement* section : elements_at(rtps_, path)) {
                 for (const ProfileElement& child : section->children)

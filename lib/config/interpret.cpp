@@ -2,8 +2,8 @@
 
 #include "types/key_plan.hpp"
 
+#include "base/strings.hpp"
 #include "base/text.hpp"
-#include "config/quantity.hpp"
 #include "model/cover_rule.hpp"
 #include "model/ros_names.hpp"
 

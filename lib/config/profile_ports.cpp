@@ -17,9 +17,9 @@ void read_ports(ProfileReader& reader, const PortElements& elements) {
     const auto* const first = std::ranges::find_if(all, [](auto* one) { return one != nullptr; });
     if (first == all.end()) return;
 
-    constexpr std::int64_t domain_gain = 250;
-    constexpr std::int64_t participant_gain = 2;
-    constexpr std::int64_t unicast_offset = 10;
+    constexpr std::int64_t domain_gain = wire::PortMapping{}.domain_gain;
+    constexpr std::int64_t participant_gain = wire::PortMapping{}.participant_gain;
+    constexpr std::int64_t unicast_offset = wire::PortMapping{}.d1;
     const auto number = [&](const ProfileElement* element, std::int64_t otherwise) {
         const auto given = reader.number(element);
         return given ? std::int64_t{*given} : otherwise;

@@ -1,14 +1,12 @@
 #include "config/profile_reader.hpp"
 
+#include "base/strings.hpp"
 #include "base/text.hpp"
-#include "base/xml.hpp"
-#include "config/quantity.hpp"
 #include "model/host_port.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
 namespace durability::config {
 namespace {
@@ -80,16 +78,6 @@ void add_once(std::vector<std::string>& list, const std::string& entry) {
     if (std::ranges::find(list, entry) == list.end()) list.push_back(entry);
 }
 
-std::vector<std::string> split_list(std::string_view list, char separator) {
-    std::vector<std::string> entries;
-    while (!list.empty()) {
-        const std::string_view entry = list.substr(0, list.find(separator));
-        list.remove_prefix(std::min(entry.size() + 1, list.size()));
-        if (!without_outer_space(entry).empty()) entries.emplace_back(without_outer_space(entry));
-    }
-    return entries;
-}
-
 std::string ProfileReader::value(const ProfileElement* element) {
     if (element == nullptr) return {};
     const auto text = expand_variables(element->text, context, 0);
@@ -105,10 +93,7 @@ std::string ProfileReader::word(const ProfileElement* element) {
 std::optional<std::uint32_t> ProfileReader::number(const ProfileElement* element) {
     const std::string text = value(element);
     if (element == nullptr || text.empty()) return std::nullopt;
-    std::uint32_t result = 0;
-    const char* const end = text.data() + text.size();
-    const auto [stop, error] = std::from_chars(text.data(), end, result);
-    if (error == std::errc{} && stop == end) return result;
+    if (const auto result = parse_integer<std::uint32_t>(text)) return result;
     skip(*element, "it is not a decimal number. Correct it.");
     return std::nullopt;
 }

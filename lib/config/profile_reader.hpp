@@ -54,9 +54,6 @@ struct VendorProfile {
 
 // Appends `entry` unless the list has it.
 void add_once(std::vector<std::string>& list, const std::string& entry);
-// The entries between the separators, without surrounding white space and without empty ones.
-[[nodiscard]] std::vector<std::string> split_list(std::string_view list, char separator);
-
 class ProfileReader {
   public:
     explicit ProfileReader(const ProfileContext& given) : context(given) {}

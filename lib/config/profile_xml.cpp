@@ -1,6 +1,7 @@
 #include "config/profile_xml.hpp"
 
 #include "base/regular_file.hpp"
+#include "base/strings.hpp"
 #include "base/text.hpp"
 #include "base/xml.hpp"
 #include "config/problem.hpp"
@@ -121,8 +122,7 @@ ProfileElement profile_element(const XmlElement& xml, const std::string& origin,
         xml.name, xml.text, is_file ? fmt::format("{}:{}", origin, xml.line) : origin, {}};
     for (const auto& [name, value] : xml.attributes) {
         if (!name.starts_with("xmlns") && !name.starts_with("xsi:"))
-            element.children.push_back(
-                {name, std::string(without_outer_space(value)), element.place, {}});
+            element.children.push_back({name, std::string(trimmed(value)), element.place, {}});
     }
     for (const XmlElement& child : xml.children)
         element.children.push_back(profile_element(child, origin, is_file));

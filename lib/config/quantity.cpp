@@ -1,5 +1,6 @@
 #include "config/quantity.hpp"
 
+#include "base/strings.hpp"
 #include "base/text.hpp"
 #include "durability/contract.hpp"
 
@@ -7,7 +8,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <optional>
 #include <span>
 
@@ -85,26 +85,16 @@ tl::expected<std::uint64_t, std::string> factor_of(const Term& term, std::span<c
 tl::expected<std::uint64_t, std::string> amount_of(const Term& term,
                                                    std::uint64_t factor,
                                                    std::uint64_t max) {
-    std::uint64_t whole = 0;
-    const auto read =
-        std::from_chars(term.whole.data(), term.whole.data() + term.whole.size(), whole);
+    const auto whole = parse_integer<std::uint64_t>(term.whole.empty() ? "0" : term.whole);
     std::uint64_t part = 0;
     for (auto digit = term.fraction.rbegin(); digit != term.fraction.rend(); ++digit)
         part = (part + static_cast<std::uint64_t>(*digit - '0') * factor) / 10;
-    if (read.ec == std::errc::result_out_of_range || part > max || whole > (max - part) / factor)
+    if (!whole || part > max || *whole > (max - part) / factor)
         return advice("the value is too large");
-    return whole * factor + part;
+    return *whole * factor + part;
 }
 
 }  // namespace
-
-std::string lower_case(std::string_view text) {
-    std::string result(text);
-    for (char& c : result) {
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    }
-    return result;
-}
 
 bool means_no_limit(std::string_view text) {
     const std::string word = lower_case(text);
@@ -113,7 +103,7 @@ bool means_no_limit(std::string_view text) {
 
 tl::expected<Duration, std::string> read_duration(std::string_view text) {
     if (means_no_limit(text)) return infinite_duration;
-    if (const auto canonical = parse_duration(text)) return *canonical;
+    if (text == "0") return Duration::zero();
     const auto max = static_cast<std::uint64_t>(infinite_duration.count()) - 1;
     std::uint64_t total = 0;
     std::uint64_t previous_factor = unlimited;
@@ -136,7 +126,10 @@ tl::expected<Duration, std::string> read_duration(std::string_view text) {
 
 tl::expected<std::uint64_t, std::string> read_size(std::string_view text) {
     if (means_no_limit(text)) return unlimited;
-    if (const auto canonical = parse_size(text)) return *canonical;
+    // "010" is refused: to some readers it is eight.
+    if (const auto bytes = parse_integer<std::uint64_t>(text);
+        bytes && *bytes != unlimited && std::to_string(*bytes) == text)
+        return *bytes;
     const Term term = take_term(text);
     if (const auto at = std::string_view("kmgt").find(lower_case(term.unit));
         term.unit.size() == 1 && at != std::string_view::npos) {

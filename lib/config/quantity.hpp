@@ -19,7 +19,4 @@ namespace durability::config {
 // Whether `text` is "unlimited" or "infinite", in any letter case.
 [[nodiscard]] bool means_no_limit(std::string_view text);
 
-// Changes ASCII letters only, whatever the locale.
-[[nodiscard]] std::string lower_case(std::string_view text);
-
 }  // namespace durability::config

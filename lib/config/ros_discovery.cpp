@@ -1,10 +1,12 @@
 #include "config/ros_discovery.hpp"
 
+#include "base/strings.hpp"
 #include "base/text.hpp"
 #include "config/fastdds_environment.hpp"
 #include "config/vendor_profiles.hpp"
 #include "model/host_port.hpp"
 #include "model/ip_address.hpp"
+#include "wire/locator.hpp"
 
 #include <fmt/format.h>
 
@@ -31,17 +33,8 @@ constexpr std::array<std::string_view, 3> releases_since_kilted{"kilted", "lyric
 
 // Where Fast DDS runs the discovery server of a domain.
 std::uint16_t server_port_of_domain(std::uint32_t domain) {
-    return static_cast<std::uint16_t>(7'402 + 250 * domain);
-}
-
-// An empty position in a list means nothing, or a server id that is skipped.
-std::vector<std::string> entries_of_list(const std::string& list) {
-    std::vector<std::string> entries;
-    std::istringstream stream(list);
-    for (std::string entry; std::getline(stream, entry, ';');) {
-        if (!entry.empty()) entries.push_back(entry);
-    }
-    return entries;
+    return static_cast<std::uint16_t>(default_port_base + wire::PortMapping{}.domain_gain * domain +
+                                      2);
 }
 
 // "UDPv4:[192.0.2.7]:11811" is "192.0.2.7:11811". An IPv6 address keeps its brackets.
@@ -240,7 +233,7 @@ class DiscoveryReader {
             return read;
         const std::string list = value(servers_variable);
         if (list.empty() || !result_.servers.empty()) return {};
-        const auto entries = entries_of_list(list);
+        const auto entries = split_list(list, ";");
         return unusable(servers_variable,
                         list,
                         entries.empty() ? "names no server"
@@ -251,7 +244,7 @@ class DiscoveryReader {
     Status read_hosts(const char* variable,
                       decltype(peer_in)& parse,
                       std::vector<std::string>& hosts) {
-        for (const std::string& entry : entries_of_list(value(variable))) {
+        for (const std::string& entry : split_list(value(variable), ";")) {
             if (const std::string_view reason = unsupported_transport(entry); !reason.empty()) {
                 result_.notes.push_back(fmt::format(
                     "'{}' in {} is left out: {}.", printable(entry, 80), variable, reason));

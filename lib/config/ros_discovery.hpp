@@ -6,6 +6,7 @@
 #include "config/ros_variables.hpp"
 #include "durability/config.hpp"
 #include "durability/error.hpp"
+#include "wire/locator.hpp"
 
 #include <array>
 #include <cstdint>
@@ -19,7 +20,7 @@ namespace durability::config {
 struct NodeHost;
 
 inline constexpr std::uint32_t highest_ros_domain = 232;
-inline constexpr std::uint16_t default_port_base = 7'400;
+inline constexpr std::uint16_t default_port_base = wire::PortMapping{}.port_base;
 // Iron added the discovery range and static peers.
 inline constexpr std::array<std::string_view, 5> releases_before_iron{
     "dashing", "eloquent", "foxy", "galactic", "humble"};

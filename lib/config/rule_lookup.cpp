@@ -13,8 +13,8 @@
 namespace durability::config {
 
 bool matches_name(const TopicRule& rule, std::string_view topic) {
-    return glob_matches(rule.topic, topic) ||
-           (!rule.ros_alias.empty() && glob_matches(rule.ros_alias, topic));
+    return matches_pattern(rule.topic, topic) ||
+           (!rule.ros_alias.empty() && matches_pattern(rule.ros_alias, topic));
 }
 
 bool have_same_selection(const TopicRule& one, const TopicRule& other) {

@@ -1,5 +1,6 @@
 #include "config/rule_order.hpp"
 
+#include "base/glob.hpp"
 #include "base/text.hpp"
 #include "config/rule_lookup.hpp"
 #include "model/ros_names.hpp"
@@ -9,16 +10,14 @@
 #include <string>
 #include <string_view>
 
-#include <fnmatch.h>
-
 namespace durability::config {
 namespace {
 
 struct Pattern {
     explicit Pattern(const std::string& pattern)
         : text(pattern),
-          prefix(std::string_view(pattern).substr(0, pattern.find_first_of("*?[\\"))),
-          has_only_stars(pattern.find_first_of("?[\\") == std::string::npos) {}
+          prefix(std::string_view(pattern).substr(0, pattern.find_first_of("*?["))),
+          has_only_stars(pattern.find_first_of("?[") == std::string::npos) {}
     [[nodiscard]] bool is_literal() const { return prefix.size() == text.size(); }
 
     const std::string& text;
@@ -58,7 +57,7 @@ class Coverage {
         // Read as a name, a star of `later` can only be matched by a star of `earlier`.
         if (!later.is_literal() && !(earlier.has_only_stars && later.has_only_stars)) return false;
         steps_ += earlier.text.size() * later.text.size();
-        return ::fnmatch(earlier.text.c_str(), later.text.c_str(), 0) == 0;
+        return matches_pattern(earlier.text, later.text);
     }
 
     std::uint64_t steps_{0};  // an estimate of the character comparisons so far

@@ -100,8 +100,9 @@ std::string access_advice(const std::string& path, const std::string& rights) {
                ", as root on the host";
     }
     if (!installation().has_unit) return "give the daemon's user access to " + word;
-    return opening + cited(format_advice(
-                         "sudo chgrp {0} {1} && sudo chmod g+{2} {1}", daemon_user, word, rights));
+    return opening +
+           cited(format_advice(
+               "{sudo}chgrp {0} {1} && {sudo}chmod g+{2} {1}", daemon_user, word, rights));
 }
 
 }  // namespace durability::config

@@ -1,6 +1,7 @@
 // Scalars of the configuration, both ways: text into a slot with a complaint that helps, slot into
 // text.
 #include "base/exact_pattern.hpp"
+#include "base/strings.hpp"
 #include "base/text.hpp"
 #include "config/quantity.hpp"
 #include "config/schema.hpp"
@@ -13,7 +14,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <type_traits>
 
 namespace durability::config {
@@ -34,22 +34,13 @@ bool has_control_character(std::string_view text) {
     });
 }
 
-// Nothing but decimal digits, and a number that fits.
-std::optional<std::uint64_t> digits(std::string_view text) {
-    std::uint64_t value = 0;
-    const char* const end = text.data() + text.size();
-    const auto [stop, error] = std::from_chars(text.data(), end, value);
-    if (error != std::errc{} || stop != end) return std::nullopt;
-    return value;
-}
-
 // Also "+5", "10_000" and "5.0". Not "5.000", which is five thousand in many countries.
 std::optional<std::uint64_t> whole_number(std::string text) {
     if (text.starts_with('+')) text.erase(0, 1);
     if (text.ends_with(".0")) text.resize(text.size() - 2);
     if (text.starts_with('_') || text.ends_with('_')) return std::nullopt;
     std::erase(text, '_');
-    return digits(text);
+    return parse_integer<std::uint64_t>(text);
 }
 
 std::optional<bool> truth_of(std::string_view text) {

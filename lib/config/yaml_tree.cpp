@@ -1,7 +1,7 @@
 #include "config/yaml_tree.hpp"
 
+#include "base/strings.hpp"
 #include "base/text.hpp"
-#include "config/quantity.hpp"
 
 #include <fmt/format.h>
 #include <yaml-cpp/eventhandler.h>

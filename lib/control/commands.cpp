@@ -74,7 +74,7 @@ constexpr auto command_table = [] {
         entry<Feed, &H::feed>(C::feed, "feed", none, domain | state | patterns),
         entry<PieceHeader, in_transfer>(C::get, "get", topic, domain | own | number),
         entry<NoData, in_transfer>(
-            C::put, "put", topic | bytes, domain | mode | origin | dry_run | confined),
+            C::put, "put", topic | bytes, domain | mode | origin | dry_run | confined | stood),
         entry<NoData, in_transfer>(C::data, "data", bytes),
         entry<PutOutcome, in_transfer>(C::commit, "commit"),
         entry<NoData, &H::backup>(C::backup, "backup", report, domain),

@@ -71,6 +71,7 @@ struct Request {
     std::optional<FleetTopics> fleet{};
     Authors authors{Authors::all};
     std::optional<BackupReport> backup{};
+    std::optional<Duration> stood{};  // see PutOptions
     friend bool operator==(const Request&, const Request&) = default;
 };
 
@@ -98,6 +99,7 @@ enum : std::uint32_t {
     report = 1U << 17U,
     old_types = 1U << 18U,
     confined = 1U << 19U,
+    stood = 1U << 20U,
 };
 }  // namespace member
 

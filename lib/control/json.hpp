@@ -17,7 +17,4 @@ using Json = nlohmann::ordered_json;
 // Names from the network may hold any bytes, but JSON strings may not. A name that is not UTF-8 is
 // written escaped, and exactly in a second member KEY_hex.
 void put_name(Json& json, const char* key, const std::string& text);
-// Nothing unless `hex` consists of pairs of lower-case digits.
-[[nodiscard]] std::optional<std::string> from_hex(std::string_view hex);
-
 }  // namespace durability::control

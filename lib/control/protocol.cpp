@@ -30,7 +30,6 @@ void envelope_fields(const Visitor& v, Envelope& envelope) {
     v.field("exit", envelope.exit);
 }
 
-// If the reason is missing or unknown, any code with the same exit status serves.
 Errc errc_of(const Envelope& envelope) {
     constexpr std::array codes{Errc::invalid_argument,
                                Errc::version,
@@ -45,9 +44,6 @@ Errc errc_of(const Envelope& envelope) {
                                Errc::resource_limit};
     for (const Errc code : codes) {
         if (name(code) == envelope.reason) return code;
-    }
-    for (const Errc code : codes) {
-        if (exit_status(code) == envelope.exit) return code;
     }
     return Errc::internal;
 }

@@ -1,5 +1,6 @@
 // The JSON of a request. Unlike a reply, a request is refused if it has an unknown member: a daemon
 // that ignored one, such as `dry_run`, would do something else than the client asked for.
+#include "base/bytes.hpp"
 #include "base/text.hpp"
 #include "control/protocol.hpp"
 #include "control/shared_fields.hpp"
@@ -45,6 +46,7 @@ constexpr auto member_table = std::to_array<MemberRow>({
     {member::report, "report", "is not that of a fleet link"},
     {member::old_types, "old_types", not_boolean},
     {member::confined, "confined", not_boolean},
+    {member::stood, "stood_ns", "is not a time in nanoseconds"},
 });
 
 // In the order of the values.
@@ -107,6 +109,7 @@ static void fields(const Visitor& v, Request& request) {
     v.optional("pinned", request.pinned);
     v.optional("old_types", request.old_types);
     v.optional("confined", request.confined);
+    v.optional("stood_ns", request.stood);
     v.optional("domain", request.domain, number_up_to(UINT32_MAX));
     v.optional("after", request.after, number_up_to(UINT64_MAX));
     v.optional("run", request.run, text_up_to(longest_token));
@@ -141,7 +144,7 @@ Status read_topic(const Json& value, bool is_hexadecimal, std::string& topic) {
     if (!is_hexadecimal && !topic.empty()) return {};
     if (!value.is_string()) return refuse("topic is not a text");
     value.get_to(topic);
-    if (is_hexadecimal) topic = from_hex(topic).value_or("");
+    if (is_hexadecimal) topic = parse_hex(topic).value_or("");
     return topic.empty() ? refuse("topic names no topic") : Status{};
 }
 

@@ -150,6 +150,7 @@ Result<std::unique_ptr<Put>> Put::begin(const DaemonAddress& daemon,
     request.origin = options.origin.substr(0, longest_origin);
     request.dry_run = options.dry_run;
     request.confined = options.is_confined;
+    request.stood = options.stood;
     request.bytes = encoded.size();
     if (auto sent = impl->send(request, encoded); !sent) return tl::unexpected(sent.error());
     const auto accepted = decode_reply(Command::put, impl->connection.receive_line());

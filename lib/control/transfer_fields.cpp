@@ -29,6 +29,7 @@ static void fields(const Visitor& v, FeedPin& pin) {
     v.name("topic", pin.topic);
     v.required("number", pin.number, or_default);
     v.required("id", pin.id);
+    v.optional("stood_ns", pin.stood);
 }
 
 void fields(const Visitor& v, Feed& feed) {

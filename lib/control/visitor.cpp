@@ -1,5 +1,6 @@
 #include "control/visitor.hpp"
 
+#include "base/bytes.hpp"
 #include "base/invariant.hpp"
 
 #include <algorithm>
@@ -50,7 +51,7 @@ void Visitor::name(const char* key, std::string& value) const {
     if (!is_reading()) return put_name(*output_, key, value);
     std::string hex;
     field((std::string(key) + "_hex").c_str(), hex);
-    std::string exact = from_hex(hex).value_or("");
+    std::string exact = parse_hex(hex).value_or("");
     if (exact.empty()) return field(key, value);
     value = std::move(exact);
 }

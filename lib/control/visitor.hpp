@@ -10,8 +10,8 @@
 // and `static` instead of in an unnamed namespace. A *format* is any callable of the same
 // signature; it gives one member another representation than its type has.
 //
-// A reader ignores unknown members, and leaves the value of a missing member as it is. That lets
-// older and newer releases read each other's documents. A fields() may normalize its value in
+// A reader ignores unknown members, and leaves the value of a missing member as it is. So a
+// document may gain members. A fields() may normalize its value in
 // either direction, so encoders work on a copy.
 #pragma once
 

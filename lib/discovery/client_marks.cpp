@@ -1,6 +1,7 @@
 #include "discovery/client_marks.hpp"
 
-#include <charconv>
+#include "base/strings.hpp"
+
 #include <string>
 
 namespace durability::discovery {
@@ -23,10 +24,8 @@ std::vector<std::string> values_of(const EndpointData& endpoint, std::string_vie
 }
 
 std::optional<std::int64_t> decimal_of(const std::string& text) {
-    std::int64_t value = 0;
-    const char* const end = text.data() + text.size();
-    const auto [rest, error] = std::from_chars(text.data(), end, value);
-    return error == std::errc{} && rest == end && value >= 0 ? std::optional(value) : std::nullopt;
+    const auto value = parse_integer<std::int64_t>(text);
+    return value >= 0 ? value : std::nullopt;
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "discovery/participant_data.hpp"
 
+#include "base/strings.hpp"
 #include "discovery/locator_choice.hpp"
 #include "discovery/parameter_walk.hpp"
 #include "discovery/peer_facts.hpp"
@@ -7,7 +8,6 @@
 #include "wire/security_message.hpp"
 
 #include <array>
-#include <charconv>
 #include <utility>
 
 namespace durability::discovery {
@@ -195,7 +195,7 @@ std::string host_of(const ParticipantData& participant) {
 std::uint32_t process_id_of(const ParticipantData& participant) {
     std::uint32_t id = 0;
     for (const auto& [name, value] : participant.properties) {
-        if (names_process_id(name)) std::from_chars(value.data(), value.data() + value.size(), id);
+        if (names_process_id(name)) id = parse_integer<std::uint32_t>(value).value_or(id);
     }
     return id;
 }

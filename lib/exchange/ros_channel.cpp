@@ -17,7 +17,7 @@ constexpr std::string_view hash_field = "typehash=";
 bool is_type_hash(std::string_view text) {
     constexpr std::string_view prefix = "RIHS01_";
     return text.size() == prefix.size() + 64 && text.starts_with(prefix) &&
-           text.find_first_not_of("0123456789abcdef", prefix.size()) == std::string_view::npos;
+           is_lower_hex(text.substr(prefix.size()));
 }
 
 std::string type_hash_in(const Buffer& user_data) {

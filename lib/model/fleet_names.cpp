@@ -1,11 +1,10 @@
 #include "model/fleet_names.hpp"
 
 #include "base/byte_strings.hpp"
+#include "base/glob.hpp"
 #include "base/md5.hpp"
 
 #include <algorithm>
-
-#include <fnmatch.h>
 
 namespace durability {
 namespace {
@@ -15,9 +14,8 @@ constexpr std::string_view fleet_origin_start = "fleet ";
 }  // namespace
 
 bool matches_any_pattern(const std::vector<std::string>& patterns, const std::string& topic) {
-    return std::ranges::any_of(patterns, [&](const std::string& pattern) {
-        return ::fnmatch(pattern.c_str(), topic.c_str(), FNM_NOESCAPE) == 0;
-    });
+    return std::ranges::any_of(
+        patterns, [&](const std::string& pattern) { return matches_pattern(pattern, topic); });
 }
 
 std::string fleet_origin(std::string_view member) {

@@ -3,15 +3,6 @@
 #include <fmt/format.h>
 
 namespace durability {
-namespace {
-
-std::optional<std::uint8_t> hex_digit(char digit) {
-    if (digit >= '0' && digit <= '9') return static_cast<std::uint8_t>(digit - '0');
-    if (digit >= 'a' && digit <= 'f') return static_cast<std::uint8_t>(digit - 'a' + 10);
-    return std::nullopt;
-}
-
-}  // namespace
 
 std::array<std::uint8_t, 16> to_octets(const Guid& guid) {
     std::array<std::uint8_t, 16> octets{};
@@ -44,17 +35,8 @@ std::string to_string(const Guid& guid) {
 
 std::optional<Guid> parse_guid(std::string_view text) {
     if (text.size() != 33 || text[24] != ':') return std::nullopt;
-    std::array<std::uint8_t, 16> octets{};
-    std::size_t at = 0;
-    for (std::size_t i = 0; i < octets.size(); ++i) {
-        if (at == 24) ++at;
-        const auto high = hex_digit(text[at]);
-        const auto low = hex_digit(text[at + 1]);
-        if (!high || !low) return std::nullopt;
-        octets[i] = static_cast<std::uint8_t>((*high << 4U) | *low);
-        at += 2;
-    }
-    return guid_from_octets(octets);
+    const auto octets = parse_hex<16>(std::string(text).erase(24, 1));
+    return octets ? std::optional(guid_from_octets(*octets)) : std::nullopt;
 }
 
 }  // namespace durability

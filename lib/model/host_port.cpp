@@ -1,11 +1,11 @@
 #include "model/host_port.hpp"
 
+#include "base/strings.hpp"
 #include "model/ip_address.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <vector>
 
 namespace durability {
@@ -22,13 +22,7 @@ bool consists_of(std::string_view text, std::string_view characters) {
 std::vector<std::string_view> labels_of_host(std::string_view host) {
     // A fully qualified name may end with a dot.
     if (host.ends_with('.')) host.remove_suffix(1);
-    std::vector<std::string_view> labels;
-    for (auto dot = host.find('.'); dot != std::string_view::npos; dot = host.find('.')) {
-        labels.push_back(host.substr(0, dot));
-        host.remove_prefix(dot + 1);
-    }
-    labels.push_back(host);
-    return labels;
+    return split(host, ".");
 }
 
 bool is_numeric_label(std::string_view label) {
@@ -51,15 +45,16 @@ bool is_host_label(std::string_view label) {
            label.size() <= longest_label && !label.starts_with('-') && !label.ends_with('-');
 }
 
-std::optional<std::uint16_t> parse_port_number(std::string_view text) {
-    std::uint16_t port = 0;
-    const char* const end = text.data() + text.size();
-    const auto [stop, error] = std::from_chars(text.data(), end, port);
-    if (error != std::errc{} || stop != end || port == 0) return std::nullopt;
-    return port;
+tl::expected<HostPort, HostPortError> with_port(HostPort host,
+                                                std::string_view digits,
+                                                std::uint16_t least_port) {
+    host.port = parse_integer<std::uint16_t>(digits);
+    if (host.port >= least_port) return host;
+    return host_error(fmt::format("has no port from {} to 65535 after the colon", least_port), {});
 }
 
-tl::expected<HostPort, HostPortError> parse_ipv6_host(std::string_view text) {
+tl::expected<HostPort, HostPortError> parse_ipv6_host(std::string_view text,
+                                                      std::uint16_t least_port) {
     std::string_view host = text;
     std::string_view rest;
     if (const auto end = text.find(']'); text.starts_with('[') && end != std::string_view::npos) {
@@ -80,10 +75,7 @@ tl::expected<HostPort, HostPortError> parse_ipv6_host(std::string_view text) {
     }
     if (!address->is_link_local() && percent != std::string_view::npos)
         return host_error("names an interface, but is not a link-local address", {});
-    if (rest.empty()) return result;
-    result.port = parse_port_number(rest.substr(1));
-    if (!result.port) return host_error("has no port from 1 to 65535 after the colon", {});
-    return result;
+    return rest.empty() ? result : with_port(result, rest.substr(1), least_port);
 }
 
 }  // namespace
@@ -104,10 +96,11 @@ bool is_ipv6_address(std::string_view text) {
     return address && address->is_v6();
 }
 
-tl::expected<HostPort, HostPortError> parse_host_port(std::string_view text) {
+tl::expected<HostPort, HostPortError> parse_host_port(std::string_view text,
+                                                      std::uint16_t least_port) {
     if (text.find_first_of(",;") != std::string_view::npos)
         return host_error("is more than one host", "write each host as an entry of its own");
-    if (is_meant_as_ipv6(text)) return parse_ipv6_host(text);
+    if (is_meant_as_ipv6(text)) return parse_ipv6_host(text, least_port);
 
     const auto colon = text.find(':');
     const std::string_view host = text.substr(0, colon);
@@ -126,9 +119,7 @@ tl::expected<HostPort, HostPortError> parse_host_port(std::string_view text) {
         }
     }
     if (colon == std::string_view::npos) return result;
-    result.port = parse_port_number(text.substr(colon + 1));
-    if (!result.port) return host_error("has no port from 1 to 65535 after the colon", {});
-    return result;
+    return with_port(result, text.substr(colon + 1), least_port);
 }
 
 tl::expected<HostPort, HostPortError> parse_ipv4_host_port(std::string_view text) {

@@ -1,24 +1,25 @@
 #include "model/ip_address.hpp"
 
+#include "base/strings.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
 #include <arpa/inet.h>
 
 namespace durability {
 namespace {
 
-// Decimal digits, without a leading zero, which some take for an octal number.
-std::optional<std::uint32_t> small_number(std::string_view text, std::uint32_t most) {
-    std::uint32_t value = 0;
-    const char* const end = text.data() + text.size();
-    const auto [stop, error] = std::from_chars(text.data(), end, value);
-    const bool has_leading_zero = text.size() > 1 && text.front() == '0';
-    if (error != std::errc{} || stop != end || has_leading_zero || value > most)
-        return std::nullopt;
-    return value;
+// Without a leading zero, which some take for an octal number.
+std::optional<std::uint32_t> prefix_length(std::string_view text, std::uint32_t most) {
+    const auto length = parse_integer<std::uint32_t>(text);
+    return length && *length <= most && std::to_string(*length) == text ? length : std::nullopt;
+}
+
+bool read_address(int family, std::string_view text, void* address) {
+    return text.find('\0') == std::string_view::npos &&
+           ::inet_pton(family, std::string(text).c_str(), address) == 1;
 }
 
 }  // namespace
@@ -37,32 +38,23 @@ bool IpAddress::matches_any(std::span<const IpAddress> others) const {
 
 std::string to_string(const IpAddress& address) {
     const IpAddress::Octets octets = address.octets();
-    if (address.is_v4())
-        return fmt::format("{}.{}.{}.{}", octets[12], octets[13], octets[14], octets[15]);
     std::array<char, INET6_ADDRSTRLEN> buffer{};
-    const std::string text = ::inet_ntop(AF_INET6, octets.data(), buffer.data(), buffer.size());
+    const std::string text =
+        address.is_v4() ? ::inet_ntop(AF_INET, &octets[12], buffer.data(), buffer.size())
+                        : ::inet_ntop(AF_INET6, octets.data(), buffer.data(), buffer.size());
     return address.zone() == 0 ? text : fmt::format("{}%{}", text, address.zone());
 }
 
 std::optional<IpAddress> parse_ipv4(std::string_view text) {
     std::uint32_t address = 0;
-    for (int part = 0; part < 4; ++part) {
-        const auto dot = part < 3 ? text.find('.') : text.size();
-        if (dot == std::string_view::npos) return std::nullopt;
-        const auto octet = small_number(text.substr(0, dot), 255);
-        if (!octet) return std::nullopt;
-        address = address << 8U | *octet;
-        text.remove_prefix(std::min(text.size(), dot + 1));
-    }
-    return address;
+    if (!read_address(AF_INET, text, &address)) return std::nullopt;
+    return ntohl(address);
 }
 
 std::optional<IpAddress> parse_ip(std::string_view text) {
     if (text.find(':') == std::string_view::npos) return parse_ipv4(text);
     IpAddress::Octets octets{};
-    if (text.find('\0') != std::string_view::npos ||
-        ::inet_pton(AF_INET6, std::string(text).c_str(), octets.data()) != 1)
-        return std::nullopt;
+    if (!read_address(AF_INET6, text, octets.data())) return std::nullopt;
     const IpAddress address = IpAddress::v6(octets);
     if (address.is_v4_mapped()) return std::nullopt;
     return address;
@@ -88,7 +80,7 @@ tl::expected<IpNetwork, NotANetwork> parse_network(std::string_view text) {
             NotANetwork{"is not an IPv4 address or network", "examples: 192.0.2.7, 192.0.2.0/24"});
     }
     if (slash == std::string_view::npos) return IpNetwork{*address, address->bits()};
-    const auto prefix = small_number(text.substr(slash + 1), address->bits());
+    const auto prefix = prefix_length(text.substr(slash + 1), address->bits());
     if (!prefix && address->is_v6())
         return tl::unexpected(
             NotANetwork{"has no prefix length from 0 to 128 after the slash", {}});

@@ -1,7 +1,10 @@
 // The bounds and the identity of pinned versions, which a store and its backup share.
 #pragma once
 
+#include "base/time.hpp"
+
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,6 +23,7 @@ struct FeedPin {
     std::string topic;
     std::uint64_t number{0};  // of the version
     std::string id;
+    std::optional<Duration> stood{};  // see TopicVersion
     friend bool operator==(const FeedPin&, const FeedPin&) = default;
 };
 

@@ -1,5 +1,7 @@
 #include "model/ros_names.hpp"
 
+#include "base/strings.hpp"
+
 #include <algorithm>
 #include <array>
 #include <vector>
@@ -26,16 +28,6 @@ bool is_word_or_glob(char c) {
     return is_word(c) || std::string_view("*?[]!-^").find(c) != std::string_view::npos;
 }
 
-std::vector<std::string_view> split(std::string_view text, char separator) {
-    std::vector<std::string_view> parts;
-    while (true) {
-        const auto at = text.find(separator);
-        parts.push_back(text.substr(0, at));
-        if (at == std::string_view::npos) return parts;
-        text.remove_prefix(at + 1);
-    }
-}
-
 bool well_formed(std::string_view part) {
     return !part.empty() && std::all_of(part.begin(), part.end(), is_word_or_glob);
 }
@@ -43,7 +35,7 @@ bool well_formed(std::string_view part) {
 // A type name as DDS has it, or as ROS 1 had it, is what people write by mistake.
 std::string type_hint(std::string_view text) {
     if (const auto ros = ros_type_of_dds(text)) return "write '" + *ros + "', or type:";
-    const auto parts = split(text, '/');
+    const auto parts = split(text, "/");
     if (parts.size() == 2 && well_formed(parts[0]) && well_formed(parts[1]))
         return "write '" + std::string(parts[0]) + "/msg/" + std::string(parts[1]) + "'";
     return "such as tf2_msgs/msg/TFMessage";
@@ -73,7 +65,7 @@ std::optional<std::string> ros_topic_of_dds(std::string_view topic) {
 }
 
 std::string dds_type_of_ros(std::string_view ros) {
-    const auto parts = split(ros, '/');
+    const auto parts = split(ros, "/");
     if (parts.size() != 3) return std::string(ros);
     std::string type(parts[0]);
     type += "::";
@@ -105,7 +97,7 @@ std::optional<RosNameProblem> check_ros_topic(std::string_view text) {
         return RosNameProblem{"a ROS topic name begins with '/'", topic_hint(text)};
     if (text.size() == 1) return RosNameProblem{"'/' alone names no topic", "\"/*\" means all"};
     if (text.ends_with('/')) return RosNameProblem{"a ROS topic name does not end with '/'", {}};
-    for (const std::string_view part : split(text.substr(1), '/')) {
+    for (const std::string_view part : split(text.substr(1), "/")) {
         if (part.empty()) return RosNameProblem{"a ROS topic name has no '//'", {}};
         if (!well_formed(part)) {
             return RosNameProblem{"a ROS topic name has letters, digits, '_' and '/' only",
@@ -119,7 +111,7 @@ std::optional<RosNameProblem> check_ros_topic(std::string_view text) {
 
 std::optional<RosNameProblem> check_ros_type(std::string_view text) {
     if (text == "*") return std::nullopt;
-    const auto parts = split(text, '/');
+    const auto parts = split(text, "/");
     if (parts.size() == 3 && std::all_of(parts.begin(), parts.end(), well_formed))
         return std::nullopt;
     return RosNameProblem{"a ROS type name is package/msg/Type", type_hint(text)};
@@ -136,9 +128,11 @@ std::string parent_topic(std::string_view topic) {
     return std::string(ros_topic_of_dds(parent) ? parent : topic);
 }
 
-// Hidden nodes include those of the ros2 command and of launch_testing_ros.
+// The hidden nodes are those of the ros2 command, of launch_testing_ros and of another daemon.
 bool is_tool_node(std::string_view node) {
-    constexpr auto beginnings = std::to_array<std::string_view>({"_",
+    constexpr auto beginnings = std::to_array<std::string_view>({"_ros2cli",
+                                                                 "_test_node_",
+                                                                 "_durabilityd_",
                                                                  "rosbag2_",
                                                                  "rqt_gui_",
                                                                  "plotjuggler",

@@ -1,5 +1,6 @@
 #include "model/status.hpp"
 
+#include "base/calendar.hpp"
 #include "base/text.hpp"
 #include "model/process_end.hpp"
 
@@ -68,10 +69,8 @@ std::string describe_end(const EndpointOwner& owner) {
     const std::string failed = fmt::format("failed with status {}", *owner.exit_status);
     if (age.empty()) return failed;
     const std::time_t seconds = owner.end_time / std::chrono::seconds{1};
-    std::tm local{};
-    ::localtime_r(&seconds, &local);
-    return fmt::format(
-        "{} at {:02}:{:02} ({})", failed, local.tm_hour, local.tm_min, age.substr(1));
+    const std::string time = format_time(calendar_time(seconds, Zone::local), "%R");
+    return fmt::format("{} at {} ({})", failed, time, age.substr(1));
 }
 
 namespace {

@@ -3,13 +3,13 @@
 #include "base/byte_reader.hpp"
 #include "base/byte_strings.hpp"
 #include "base/byte_writer.hpp"
+#include "base/strings.hpp"
 #include "model/group_codec.hpp"
 #include "model/transfer.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
 namespace durability {
 namespace {
@@ -115,13 +115,11 @@ std::string to_string(const Revision& revision) {
 }
 
 std::optional<Revision> parse_revision(std::string_view text) {
-    Revision revision;
-    const char* const end = text.data() + text.size();
-    const auto first = std::from_chars(text.data(), end, revision.newest);
-    if (first.ec != std::errc{} || first.ptr == end || *first.ptr != ':') return std::nullopt;
-    const auto second = std::from_chars(first.ptr + 1, end, revision.samples);
-    if (second.ec != std::errc{} || second.ptr != end) return std::nullopt;
-    return revision;
+    const auto parts = split(text, ":");
+    const auto newest = parse_integer<Arrival>(parts.front());
+    const auto samples = parse_integer<std::uint64_t>(parts.back());
+    if (parts.size() != 2 || !newest || !samples) return std::nullopt;
+    return Revision{.newest = *newest, .samples = *samples};
 }
 
 std::string_view name(PutOutcome::Kind kind) {

@@ -40,9 +40,9 @@ struct FeedTopic {
 // Always the whole state: a topic that is not listed has no samples and no damage.
 struct Feed {
     std::uint32_t domain{0};
-    std::string store;               // a random id that is made with the domain's store
-    std::string state;               // opaque; differs whenever anything else here differs
-    std::vector<FeedTopic> topics;   // by name
+    std::string store;              // a random id that is made with the domain's store
+    std::string state;              // opaque; differs whenever anything else here differs
+    std::vector<FeedTopic> topics;  // by name
     FeedPins pins{};
     friend bool operator==(const Feed&, const Feed&) = default;
 };
@@ -59,9 +59,10 @@ enum class PutMode : std::uint8_t {
 
 struct PutOptions {
     PutMode mode{PutMode::replace};
-    std::string origin{};     // for the event and `explain`: "import factory.mcap"
-    bool dry_run{false};      // checks everything and changes nothing
-    bool is_confined{false};  // the caller's nodes are confined to localhost
+    std::string origin{};             // for the event and `explain`: "import factory.mcap"
+    bool dry_run{false};              // checks everything and changes nothing
+    bool is_confined{false};          // the caller's nodes are confined to localhost
+    std::optional<Duration> stood{};  // of a pin: see TopicVersion
     friend bool operator==(const PutOptions&, const PutOptions&) = default;
 };
 

@@ -1,6 +1,6 @@
 #include "net/host_name.hpp"
 
-#include "net/socket_address.hpp"
+#include "host/socket_address.hpp"
 
 #include <netdb.h>
 #include <netinet/in.h>

@@ -2,9 +2,10 @@
 // transport never blocks and may lose messages, which RTPS retransmits. Loop thread only.
 #pragma once
 
+#include "host/interfaces.hpp"
+
 #include "base/bytes.hpp"
 #include "model/locator.hpp"
-#include "net/interfaces.hpp"
 
 #include <chrono>
 #include <cstddef>

@@ -1,6 +1,6 @@
 #include "net/udp_socket.hpp"
 
-#include "net/socket_address.hpp"
+#include "host/socket_address.hpp"
 
 #include <fmt/format.h>
 

@@ -2,12 +2,13 @@
 // loop thread only.
 #pragma once
 
+#include "host/interfaces.hpp"
+
 #include "base/bytes.hpp"
 #include "base/unique_fd.hpp"
 #include "durability/error.hpp"
 #include "model/locator.hpp"
 #include "net/asio.hpp"
-#include "net/interfaces.hpp"
 #include "net/transport.hpp"
 
 #include <cstdint>

@@ -8,10 +8,8 @@
 
 namespace durability::runtime {
 
-CleanupThread::CleanupThread(std::function<void()> sweep,
-                             const std::function<void()>& on_start)
-    : sweep_(std::move(sweep)),
-      thread_([this, on_start](const std::stop_token& stop) {
+CleanupThread::CleanupThread(std::function<void()> sweep, const std::function<void()>& on_start)
+    : sweep_(std::move(sweep)), thread_([this, on_start](const std::stop_token& stop) {
           on_start();
           run(stop);
       }) {

@@ -14,15 +14,16 @@ namespace durability::runtime {
 
 class CleanupThread {
   public:
-    // Calls `sweep` at once and then every 30 s, on a thread of its own; `on_start` before, likewise.
-    CleanupThread(std::function<void()> sweep,
-                  const std::function<void()>& on_start);
+    // Calls `sweep` at once and then every 30 s, on a thread of its own; `on_start` before,
+    // likewise.
+    CleanupThread(std::function<void()> sweep, const std::function<void()>& on_start);
     // Ends the wait and joins.
     ~CleanupThread();
     CleanupThread(const CleanupThread&) = delete;
     CleanupThread& operator=(const CleanupThread&) = delete;
 
-    // Both are thread-safe. Wakes the thread, which answers when it comes round, and sweeps no sooner for it.
+    // Both are thread-safe. Wakes the thread, which answers when it comes round, and sweeps no
+    // sooner for it.
     void ask_pulse();
     [[nodiscard]] bool has_pulse() const { return pulse_.answered(); }
 

@@ -1,8 +1,9 @@
 #include "runtime/discovery_groups.hpp"
 
+#include "host/container_bridges.hpp"
+#include "host/group_members.hpp"
+
 #include "base/clock.hpp"
-#include "net/container_bridges.hpp"
-#include "net/group_members.hpp"
 #include "wire/locator.hpp"
 
 #include <fmt/format.h>

@@ -1,9 +1,10 @@
 // Which participants the domain is, and where they can be reached: at the start, and when addresses
 // change or somebody else claims to be them.
+#include "host/container_bridges.hpp"
+
 #include "base/clock.hpp"
 #include "discovery/group_offer.hpp"
 #include "model/ip_address.hpp"
-#include "net/container_bridges.hpp"
 #include "runtime/domain_runtime.hpp"
 #include "runtime/ipv6_advice.hpp"
 #include "runtime/machine_id.hpp"

@@ -1,7 +1,8 @@
 #include "runtime/domain_sockets.hpp"
 
+#include "host/bound_sockets.hpp"
+
 #include "model/host_port.hpp"
-#include "net/bound_sockets.hpp"
 #include "wire/locator.hpp"
 
 #include <fmt/format.h>

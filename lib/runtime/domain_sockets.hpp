@@ -2,11 +2,12 @@
 // multicast socket for both. With network.ipv6, each port has a second socket. Loop thread.
 #pragma once
 
+#include "host/interfaces.hpp"
+
 #include "discovery/local_probes.hpp"
 #include "durability/config.hpp"
 #include "durability/error.hpp"
 #include "model/locator.hpp"
-#include "net/interfaces.hpp"
 #include "net/udp_socket.hpp"
 #include "runtime/host_resolver.hpp"
 #include "service/core/identity.hpp"

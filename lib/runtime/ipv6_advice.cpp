@@ -1,6 +1,7 @@
 #include "runtime/ipv6_advice.hpp"
 
-#include "net/bound_sockets.hpp"
+#include "host/bound_sockets.hpp"
+
 #include "service/core/event_log.hpp"
 #include "wire/locator.hpp"
 

@@ -43,7 +43,8 @@ std::optional<security::StoredKeys> KeyFiles::resume(service::Side side,
     for (std::filesystem::directory_iterator entry(folder, error), end; entry != end;
          entry.increment(error)) {
         const std::string name = entry->path().filename();
-        if (name != secret_name_) keys.records[name] = read_key_file(entry->path());
+        if (name != secret_name_ && !name.starts_with('.'))
+            keys.records[name] = read_key_file(entry->path());
     }
     if (error || !write(side, secret_name_, security::encode_secret(*secret))) return std::nullopt;
     is_kept_[side] = true;
@@ -78,7 +79,7 @@ Status KeyFiles::write(service::Side side, const std::string& name, ByteView con
         return {};
     }
     const std::string_view text(reinterpret_cast<const char*>(content.data()), content.size());
-    Status written = replace_file(path, text, S_IRUSR | S_IWUSR);
+    Status written = replace_file(path, text, {S_IRUSR | S_IWUSR});
     if (!written) remove(side);
     return written;
 }

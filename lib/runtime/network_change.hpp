@@ -2,7 +2,8 @@
 // sheet 12.3). Pure.
 #pragma once
 
-#include "net/interfaces.hpp"
+#include "host/interfaces.hpp"
+
 #include "service/core/identity.hpp"
 
 #include <cstdint>

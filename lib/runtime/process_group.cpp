@@ -1,7 +1,8 @@
 #include "runtime/process_group.hpp"
 
+#include "host/bound_sockets.hpp"
+
 #include "discovery/peer_facts.hpp"
-#include "net/bound_sockets.hpp"
 #include "runtime/process_watch.hpp"
 
 #include <fmt/format.h>

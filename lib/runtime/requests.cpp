@@ -25,9 +25,7 @@ tl::unexpected<Error> topic_not_found(std::string_view command,
 
 tl::unexpected<Error> topic_not_stored(std::string_view command, const std::string& topic) {
     return topic_not_found(
-        command,
-        topic,
-        format_advice("no such topic is stored; 'sudo durabilityctl topics' lists them"));
+        command, topic, format_advice("no such topic is stored; '{ctl} topics' lists them"));
 }
 
 // Empty if there are no similar topics.

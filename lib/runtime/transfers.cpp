@@ -30,7 +30,7 @@ std::string state_of_feed(const Feed& feed) {
         for (const bool flag : {topic.is_damaged, topic.is_protected, topic.has_local_writer})
             out.u8(flag ? 1 : 0);
     }
-    const FeedPins pins = feed.pins.value_or(FeedPins{});
+    const FeedPins& pins = feed.pins;
     for (const FeedPin& pin : pins.pinned) {
         out.u64(pin.number);
         all.insert(all.end(), pin.id.begin(), pin.id.end());
@@ -128,7 +128,8 @@ Result<std::uint64_t> Transfers::begin_put(const TopicDescription& content,
                     ? Result<store::BeginPut>(store::BeginPut{.id = id,
                                                               .description = content,
                                                               .mode = options.mode,
-                                                              .dry_run = options.dry_run})
+                                                              .dry_run = options.dry_run,
+                                                              .stood = options.stood})
                     : service_->puts().plan(content, options, id);
     if (!plan) return tl::unexpected(plan.error());
     plan->now = system_now().wall;

@@ -2,6 +2,7 @@
 
 #include "types/topic_keys.hpp"
 
+#include "base/strings.hpp"
 #include "store/log/layout.hpp"
 #include "store/store.hpp"
 #include "store/store_reader.hpp"
@@ -9,18 +10,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
 namespace durability::state {
 namespace {
 
 std::optional<std::uint32_t> parse_domain(std::string_view name) {
-    std::uint32_t domain = 0;
-    const char* const end = name.data() + name.size();
-    const auto [stop, error] = std::from_chars(name.data(), end, domain);
-    if (error != std::errc{} || stop != end || std::to_string(domain) != name) return std::nullopt;
-    return domain;
+    const auto domain = parse_integer<std::uint32_t>(name);
+    return domain && std::to_string(*domain) == name ? domain : std::nullopt;
 }
 
 }  // namespace

@@ -3,13 +3,13 @@
 #include "types/definition_text.hpp"
 
 #include "base/md5.hpp"
+#include "base/strings.hpp"
 #include "base/text.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -42,12 +42,6 @@ constexpr auto field_types = std::to_array<std::pair<std::string_view, TypeKind>
     {"wstring", TypeKind::string16},
 });
 
-std::string_view trimmed(std::string_view text) {
-    const std::size_t begin = text.find_first_not_of(blanks);
-    if (begin == std::string_view::npos) return {};
-    return text.substr(begin, text.find_last_not_of(blanks) + 1 - begin);
-}
-
 // The first word of a line, which loses it.
 std::string_view take_word(std::string_view& line) {
     const std::string_view word = line.substr(0, line.find_first_of(blanks));
@@ -63,11 +57,8 @@ bool is_name(std::string_view text) {
 }
 
 std::optional<std::uint32_t> positive(std::string_view digits) {
-    std::uint32_t number = 0;
-    const char* const end = digits.data() + digits.size();
-    const auto [stop, error] = std::from_chars(digits.data(), end, number);
-    if (error != std::errc{} || stop != end || number == 0) return std::nullopt;
-    return number;
+    const auto number = parse_integer<std::uint32_t>(digits);
+    return number == 0U ? std::nullopt : number;
 }
 
 // One definition, line by line.

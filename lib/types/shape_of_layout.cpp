@@ -1,9 +1,10 @@
 #include "types/shape_builder.hpp"
 
+#include "base/strings.hpp"
+
 #include <fmt/format.h>
 
 #include <array>
-#include <charconv>
 #include <optional>
 #include <string_view>
 
@@ -52,10 +53,8 @@ std::optional<std::uint32_t> take_bound(std::string_view& text, char open, char 
     const std::size_t at = text.find(open);
     if (at == std::string_view::npos || text.back() != close) return std::nullopt;
     const std::string_view digits = text.substr(at + 1, text.size() - at - 2);
-    std::uint32_t bound = 0;
-    const auto* end = digits.data() + digits.size();
-    const auto [stop, error] = std::from_chars(digits.data(), end, bound);
-    if (error != std::errc{} || stop != end || bound == 0 || bound > max_bound) return std::nullopt;
+    const std::uint32_t bound = parse_integer<std::uint32_t>(digits).value_or(0);
+    if (bound == 0 || bound > max_bound) return std::nullopt;
     text = text.substr(0, at);
     return bound;
 }

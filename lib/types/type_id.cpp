@@ -19,10 +19,7 @@ TypeId type_id_of(ByteView object) {
 }
 
 std::string to_string(const TypeId& id) {
-    std::string text = id.kind == TypeIdKind::minimal ? "minimal " : "complete ";
-    for (const std::uint8_t octet : id.hash)
-        text += fmt::format("{:02x}", octet);
-    return text;
+    return (id.kind == TypeIdKind::minimal ? "minimal " : "complete ") + to_hex(id.hash);
 }
 
 }  // namespace durability::types

@@ -138,7 +138,7 @@ void ValueWalker::take_primitive(const ShapeNode& node) {
         case Meaning::wide_character: {
             std::string text;
             append_utf8(text, static_cast<char32_t>(value));
-            return sink_->scalar(std::string_view(valid_utf8(text)));
+            return sink_->scalar(std::string_view(text));
         }
         case Meaning::signed_integer:
             return sink_->scalar(signed_value(node, value));

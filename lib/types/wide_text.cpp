@@ -4,27 +4,28 @@
 
 #include "base/utf8.hpp"
 
+#include <boost/nowide/utf/utf.hpp>
+
 namespace durability::types {
 
 std::string utf8_of_wide(const std::uint8_t* units,
                          std::size_t count,
                          std::size_t width,
                          std::endian order) {
-    constexpr char32_t replacement = 0xfffd;
+    using Utf16 = boost::nowide::utf::utf_traits<char16_t>;
     const auto unit = [&](std::size_t i) {
         return i < count ? static_cast<char32_t>(unsigned_of(units + width * i, width, order)) : 0;
     };
     std::string text;
     for (std::size_t i = 0; i < count; ++i) {
-        char32_t point = unit(i);
-        const char32_t next = unit(i + 1);
-        if ((point & ~0x3ffU) == 0xd800U && (next & ~0x3ffU) == 0xdc00U) {
-            point = 0x10000U + ((point & 0x3ffU) << 10U) + (next & 0x3ffU);
-            ++i;
-        } else if ((point & ~0x7ffU) == 0xd800U || point > 0x10ffffU) {
-            point = replacement;
-        }
-        append_utf8(text, point);
+        const char32_t first = unit(i);
+        const char32_t second = unit(i + 1);
+        const auto high = static_cast<char16_t>(first);
+        const auto low = static_cast<char16_t>(second);
+        const bool is_pair = high == first && low == second && Utf16::is_first_surrogate(high) &&
+                             Utf16::is_second_surrogate(low);
+        append_utf8(text, is_pair ? Utf16::combine_surrogate(high, low) : first);
+        if (is_pair) ++i;
     }
     return text;
 }

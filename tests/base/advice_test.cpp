@@ -21,37 +21,36 @@ struct InstalledAs {
 };
 
 TEST_CASE("advice names sudo and systemctl only where they work") {
-    const std::string keep = "run 'sudo durabilityctl keep TOPIC'";
-    CHECK(fit_advice(keep, {}) == keep);
-    CHECK(fit_advice(keep, workspace) == "run 'durabilityctl keep TOPIC'");
-    CHECK(fit_advice(keep, under_opt) == "run 'sudo /opt/dds/bin/durabilityctl keep TOPIC'");
-
-    const std::string setup = "sudo ROS_DOMAIN_ID=7 durabilityctl setup";
-    CHECK(fit_advice(setup, image) == "env ROS_DOMAIN_ID=7 durabilityctl setup");
-    CHECK(fit_advice(setup, under_opt) == "sudo ROS_DOMAIN_ID=7 /opt/dds/bin/durabilityctl setup");
-
-    const std::string restart = "sudo systemctl restart durabilityd";
-    CHECK(fit_advice(restart, under_opt) == restart);
-    CHECK(fit_advice(restart, {.uses_sudo = false}) == "systemctl restart durabilityd");
-    CHECK(fit_advice(restart, {.has_unit = false}) == "stop the daemon and start it again");
-    CHECK(fit_advice(restart, image) == "restart the container");
-
-    CHECK(fit_advice("run it with sudo", workspace) == "run it as root");
-    CHECK(fit_advice("run 'sudo durabilityctl repair'", image) ==
-          "run 'durabilityctl repair' in a new container");
+    const auto [kind, expected] = GENERATE(table<Installation, std::string>(
+        {{Installation{},
+          "sudo durabilityctl; sudo durability-fleet; sudo ls; sudo A=1 ctl; with sudo; sudo "
+          "systemctl restart durabilityd; 'sudo durabilityctl repair'; sudo chown -R"},
+         {under_opt,
+          "sudo /opt/dds/bin/durabilityctl; sudo /opt/dds/bin/durability-fleet; sudo ls; sudo A=1 "
+          "/opt/dds/bin/ctl; with sudo; sudo systemctl restart durabilityd; 'sudo "
+          "/opt/dds/bin/durabilityctl repair'; sudo chown -R"},
+         {Installation{.uses_sudo = false},
+          "durabilityctl; durability-fleet; ls; env A=1 ctl; as root; systemctl restart "
+          "durabilityd; 'durabilityctl repair'; chown -R"},
+         {workspace,
+          "durabilityctl; durability-fleet; ls; env A=1 ctl; as root; stop the daemon and start it "
+          "again; 'durabilityctl repair'; chown -R"},
+         {image,
+          "durabilityctl; durability-fleet; ls; env A=1 ctl; as root; restart the container; "
+          "'durabilityctl repair' in a new container; chown -R, on the host"}}));
+    const InstalledAs installed(kind);
+    CHECK(format_advice("{ctl}; {fleet}; {sudo}ls; {env} A=1 {tools}ctl; {as_root}; {restart}; "
+                        "{repair}; {chown}") == expected);
+    for (const std::string_view name : advice_names)
+        CHECK_NOTHROW(vformat_advice(fmt::format("{{{}}}", name), {}));
 }
 
 TEST_CASE("advice leaves names and paths as they are") {
-    const std::string name = "sudo durabilityctl keep with sudo {}";
-    const auto [kind, program] = GENERATE(table<Installation, std::string>(
-        {{workspace, "durabilityctl"}, {under_opt, "sudo /opt/dds/bin/durabilityctl"}}));
-    const InstalledAs installed(kind);
-    CHECK(format_advice("{}: see sudo durabilityctl topics", name) ==
-          name + ": see " + program + " topics");
-    CHECK(cited(shell_command("sudo durabilityctl keep", name)) ==
-          program + " keep '" + name + "'");
-    CHECK(cited("sudo durabilityctl topics --state-dir " + shell_word(name)) ==
-          program + " topics --state-dir '" + name + "'");
+    const std::string name = "sudo durabilityctl keep with sudo {ctl}";
+    const InstalledAs installed(workspace);
+    CHECK(format_advice("{0}: see {ctl} topics", name) == name + ": see durabilityctl topics");
+    CHECK(cited(ctl_command("keep", name)) == "durabilityctl keep '" + name + "'");
+    CHECK(fleet_command("revoke", "-r") == "durability-fleet revoke -- -r");
 }
 
 }  // namespace advice_test

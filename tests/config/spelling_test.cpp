@@ -1,5 +1,7 @@
 // Files as people write them, and files that are far too large.
 #include "config/loading.hpp"
+#include "config/rule_lookup.hpp"
+#include "model/fleet_names.hpp"
 #include "support/file_content.hpp"
 #include "support/places.hpp"
 #include "support/scratch_folder.hpp"
@@ -99,6 +101,18 @@ TEST_CASE("line ends and byte order marks do not change the meaning") {
     const std::u16string wide = u"\ufefftopics: [{topic: \u00e4\u20ac\U0001f600}]";
     const std::string bytes(reinterpret_cast<const char*>(wide.data()), 2 * wide.size());
     CHECK(accepted(bytes).config.topics.at(0).topic == "\u00e4\u20ac\U0001f600");
+}
+
+TEST_CASE("a rule's pattern means what a command's and the fleet's do") {
+    const auto [pattern, name] =
+        GENERATE(table<std::string, std::string>({{"Cam[[:digit:]]", "Cam1"},
+                                                  {"a\\*", "a\\b"},
+                                                  {"*aaaaaaaab", std::string(200, 'a') + "b"}}));
+    CAPTURE(pattern);
+    const Loaded loaded = accepted("topics: [{topic: '" + pattern + "'}]");
+    CHECK(config::matches_name(loaded.config.topics.at(0), name));
+    CHECK(matches_any_pattern({pattern}, name));
+    CHECK_FALSE(config::matches_name(loaded.config.topics.at(0), "Camx"));
 }
 
 TEST_CASE("characters that come from copying and pasting are pointed out") {

@@ -349,10 +349,6 @@ TEST_CASE("an error of the daemon arrives as one with the same exit status") {
         CHECK(reply.error().detail == "no such topic");
         CHECK(reply.error().code == code);
     }
-    // As an older daemon says it.
-    const auto old = decode_reply(R"({"version":1,"ok":false,"error":"x","exit":74})");
-    REQUIRE_FALSE(old.has_value());
-    CHECK(old.error().code == Errc::io);
 }
 
 TEST_CASE("what no daemon sends is an error, not an exception") {

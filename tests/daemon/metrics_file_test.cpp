@@ -60,14 +60,15 @@ TEST_CASE("a file that cannot be written is named, and nothing is left behind") 
     const ScratchFolder folder;
     const auto missing = replace_file(folder.path("no/d.prom"), "x");
     REQUIRE_FALSE(missing.has_value());
-    CHECK_THAT(missing.error().text(), Contains(folder.path("no/d.prom.tmp")));
+    CHECK_THAT(missing.error().text(), Contains(folder.path("no/d.prom")));
     REQUIRE(::mkdir(folder.path("d.prom").c_str(), 0755) == 0);
     const auto folder_there = replace_file(folder.path("d.prom"), "x");
     REQUIRE_FALSE(folder_there.has_value());
     CHECK(files_in(folder) == 1);
-    // A link that somebody put there is not followed.
-    REQUIRE(::symlink("/nonexistent/target", folder.path("e.prom.tmp").c_str()) == 0);
-    CHECK_FALSE(replace_file(folder.path("e.prom"), "x").has_value());
+    // A link that somebody put there is replaced, and not followed.
+    REQUIRE(::symlink(folder.path("target").c_str(), folder.path("e.prom").c_str()) == 0);
+    CHECK(replace_file(folder.path("e.prom"), "x").has_value());
+    CHECK(files_in(folder) == 2);
 }
 
 TEST_CASE("pages are written again and again, and the file goes with the daemon") {

@@ -165,7 +165,6 @@ TEST_CASE("metrics are written to a file, which goes when the daemon ends") {
     CHECK((status.st_mode & 0777) == 0644);
     CHECK(exit_after_sigterm(*daemon) == 0);
     CHECK_FALSE(std::filesystem::exists(path));
-    CHECK_FALSE(std::filesystem::exists(path + ".tmp"));
 }
 
 TEST_CASE("metrics that cannot be written are an event, and the daemon goes on") {

@@ -17,6 +17,6 @@ endif()
 
 if(DURABILITYD_BENCH)
     durabilityd_add_benchmark(bench_exchange bench_main.cpp)
-    target_link_libraries(bench_exchange PRIVATE durability_warnings durability::exchange durability::control)
+    target_link_libraries(bench_exchange PRIVATE durability_warnings durability::exchange durability::control durability::config)
     add_dependencies(bench_exchange durabilityd durabilityctl)
 endif()

@@ -5,6 +5,7 @@
 
 #include "base/clock.hpp"
 #include "base/text.hpp"
+#include "config/quantity.hpp"
 #include "control/transfer_client.hpp"
 #include "exchange/file_stream.hpp"
 #include "exchange/state_writer.hpp"
@@ -182,7 +183,7 @@ Settings settings_of(const Words& words) {
     Settings settings;
     for (std::size_t i = 0; i < words.size(); i += 2) {
         const std::string value = i + 1 < words.size() ? words[i + 1] : "";
-        const std::uint64_t size = parse_size(value).value_or(0);
+        const std::uint64_t size = config::read_size(value).value_or(0);
         if (words[i] == "--dir" && !value.empty()) {
             settings.folder = value;
         } else if ((words[i] == "--size" || words[i] == "--sample") && size >= 8) {

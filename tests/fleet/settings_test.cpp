@@ -34,7 +34,8 @@ TEST_CASE("the settings of the last release mean what they meant") {
         {{"fleet.yaml", "127.0.0.1"}, {"inherited/fleet.yaml", "a.example"}}));
     CAPTURE(file);
     const auto settings =
-        parse_settings("/etc/d/fleet.yaml", test::content_of(test::source_path("tests/released/bcd11f60/" + file)));
+        parse_settings("/etc/d/fleet.yaml",
+                       test::content_of(test::source_path("tests/released/bcd11f60/" + file)));
     REQUIRE(settings);
     CHECK(to_text(*settings) == "name: \"r17\"\nservers: [\"" + server + R"(:4222"]
 tls: { ca: "/etc/d/fleet-ca.pem", certificate: "/etc/d/fleet.pem", key: "/etc/d/fleet.key" }

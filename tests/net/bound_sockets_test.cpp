@@ -1,4 +1,4 @@
-#include "net/bound_sockets.hpp"
+#include "host/bound_sockets.hpp"
 
 #include "net/udp_socket.hpp"
 

@@ -1,4 +1,4 @@
-#include "net/container_bridges.hpp"
+#include "host/container_bridges.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,4 +1,4 @@
-#include "net/group_members.hpp"
+#include "host/group_members.hpp"
 
 #include "net/udp_socket.hpp"
 

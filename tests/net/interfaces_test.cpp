@@ -1,4 +1,4 @@
-#include "net/interfaces.hpp"
+#include "host/interfaces.hpp"
 
 #include <catch2/catch.hpp>
 

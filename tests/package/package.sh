@@ -143,7 +143,6 @@ drwxr-xr-x root/root /etc/durabilityd/conf.d/
 -rw-r--r-- root/root /usr/share/durabilityd/durabilityd.yaml
 -rw-r--r-- root/root /usr/share/man/man1/durabilityctl.1.gz
 -rw-r--r-- root/root /usr/share/man/man5/durabilityd-dds.5.gz
--rw-r--r-- root/root /usr/share/man/man5/durabilityd-deprecated.5.gz
 -rw-r--r-- root/root /usr/share/man/man5/durabilityd-limits.5.gz
 -rw-r--r-- root/root /usr/share/man/man5/durabilityd-threads.5.gz
 -rw-r--r-- root/root /usr/share/man/man5/durabilityd.yaml.5.gz

@@ -145,12 +145,9 @@ repack() {
     dpkg-deb --root-owner-group -Znone -b "$scratch/tree" "$root/$1" >/dev/null
 }
 change_a_comment() { echo '# a new comment' >>usr/share/durabilityd/durabilityd.yaml; }
-# Up to 0.6.0 the main configuration was a conffile.
-lay_out_as_0_3_0() {
-    cp "$source_tree/tests/released/04dbdaa/config/durabilityd.yaml" ".$config"
-    echo $config >>DEBIAN/conffiles
-    rm -r usr/share/durabilityd
-    sed -i '/^if is_first_installation/,/^fi$/d' DEBIAN/postinst
+use_released_configuration() {
+    cp "$source_tree/tests/released/bcd11f60/config/durabilityd.yaml" usr/share/durabilityd
+    cp "$source_tree/tests/released/bcd11f60/config/conf.d/zz-ros2.yaml" etc/durabilityd/conf.d
 }
 
 # Without a terminal, a question of dpkg makes the command fail.
@@ -311,14 +308,29 @@ purge() {
     sed -i '/ROS_SECURITY/d' "$home/.profile"
 }
 
-upgrade_from_a_conffile() {
-    repack old.deb 0.3.0 lay_out_as_0_3_0
+upgrade_from_the_last_release() {
+    if [ -n "${DURABILITYD_RELEASED_PACKAGE:-}" ]; then
+        cp "$DURABILITYD_RELEASED_PACKAGE" "$root/old.deb"
+    else
+        repack old.deb 1.0.0 use_released_configuration
+    fi
+    rm -r "$root/var/lib/durabilityd"
     apt_get install /old.deb
-    type_in 'sudo durabilityctl setup --yes'
+    type_in 'sudo durabilityctl setup --yes && sudo systemctl restart durabilityd && sudo durabilityctl keep /map'
+    crash_publisher fastdds /map
+    type_in 'sudo durabilityctl pin /map'
+    crash_publisher cyclone /map
+    crash_publisher fastdds /robot_description
+    type_in 'sudo durabilityctl dump /map && sudo durabilityctl dump /map --version 1'
+    cp "$logs/output" "$logs/stored"
     apt_get install /next.deb
-    grep -q '^domains: \[7\]' "$root$config" || fail "the upgrade has undone an earlier release's setup"
-    type_in 'sudo durabilityctl topics'
-    expect /map
+    is_active durabilityd || fail "the service does not run after the upgrade"
+    grep -q '^domains: \[7\]' "$root$config" || fail "the upgrade has undone the last release's setup"
+    type_in 'sudo durabilityctl dump /map && sudo durabilityctl dump /map --version 1'
+    cmp "$logs/output" "$logs/stored" || fail "the upgrade has changed the map or its pin"
+    late_subscribers /map
+    late_subscribers /robot_description
+    type_in 'sudo durabilityctl status --check'
 
     apt_get purge durabilityd
     apt_get install /old.deb
@@ -338,5 +350,5 @@ start_the_fleet_link
 reboot_and_upgrade
 follow_the_security_page
 purge
-upgrade_from_a_conffile
+upgrade_from_the_last_release
 echo "[$SECONDS s] passed"

@@ -41,7 +41,7 @@ TEST_CASE("the rules that decide for a topic say what they do with latched messa
         for (RuleForTopic& one : found) {
             one.options.clear();
             CHECK(one.hold == TopicRule{}.hold);
-            one.hold.reset();
+            one.hold = {};
         }
         return found;
     };

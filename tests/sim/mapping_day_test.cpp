@@ -124,13 +124,21 @@ TEST_CASE_METHOD(Robot, "without a live publisher the old map comes at once", "[
 
 TEST_CASE_METHOD(Robot, "a killed tool leaves nothing for the robot", "[mapping]") {
     start_daemon();
-    const std::string tool = GENERATE("rosbag2_player", "rqt_gui_py_node_41", "_launch_test_41");
+    const std::string tool = GENERATE("rosbag2_player", "rqt_gui_py_node_41", "_test_node_A41");
     RosProcess player = latch(tool, "/map", {1});
     player.publish(player.advertise("/tf_static"), {1, {"lidar"}});
     world.run(5s);
     player.crash();
     CHECK(echo("/map").empty());
     CHECK(echo("/tf_static").empty());
+}
+
+TEST_CASE_METHOD(Robot, "a hidden node of the robot is no tool", "[mapping]") {
+    start_daemon();
+    RosProcess server = latch("_x", "/map", {1});
+    world.run(5s);
+    server.crash();
+    CHECK(echo("/map").size() == 1);
 }
 
 TEST_CASE_METHOD(Robot, "containers that start together are separate launches", "[mapping]") {

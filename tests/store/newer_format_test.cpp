@@ -57,8 +57,9 @@ TEST_CASE("any file of a newer format stops the start and a repair, and no file 
     const auto readable = contents(files);
     for (const char* kind : {"records.log", "/meta", "/versions/", "/buffer-", "memory/"}) {
         CAPTURE(kind);
-        CHECK(std::ranges::any_of(
-            readable, [&](const auto& file) { return file.first.find(kind) != std::string::npos; }));
+        CHECK(std::ranges::any_of(readable, [&](const auto& file) {
+            return file.first.find(kind) != std::string::npos;
+        }));
     }
     for (const auto& file : readable) {
         const std::string& path = file.first;

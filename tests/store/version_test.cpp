@@ -63,7 +63,7 @@ struct MapStore {
     }
     FeedPins pins() {
         world.store->execute(ListTopics{1}, world.out);
-        return last_result<TopicsListed>(world).value().pins.value_or(FeedPins{});
+        return last_result<TopicsListed>(world).value().pins;
     }
     // The description announces one sample.
     Result<PutOutcome::Kind> put_pin(const std::vector<Buffer>& samples) {

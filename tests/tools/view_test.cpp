@@ -194,19 +194,16 @@ TEST_CASE("each topic counts once, and has one line where the rules leave it out
 }
 
 TEST_CASE("programs in other domains of this machine are told from the ports they listen on") {
-    const std::string table =
-        "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid\n"
-        "  12: 00000000:1CE8 00000000:0000 07 00000000:00000000 00:00000000 00000000     0\n"
-        "  13: 0100007F:1CF2 00000000:0000 07 00000000:00000000 00:00000000 00000000     0\n"
-        "  14: 00000000:23BE 00000000:0000 07 00000000:00000000 00:00000000 00000000     0\n"
-        "  15: 00000000:0044\n 16: 00000000:FF\n";
-    const std::string handed_out = "32768\t60999\n";
-    CHECK(domains_in_use(table, handed_out) == std::set<std::uint32_t>{0, 7});
-    CHECK(domains_in_use("", handed_out).empty());
+    const auto domains_of = [](std::initializer_list<std::uint16_t> ports) {
+        std::vector<net::BoundSocket> sockets;
+        for (const std::uint16_t port : ports)
+            sockets.push_back({.port = port});
+        return domains_in_use(sockets, "32768\t60999\n");
+    };
+    CHECK(domains_of({7400, 7410, 9150, 68}) == std::set<std::uint32_t>{0, 7});
+    CHECK(domains_of({}).empty());
     // Domains 101, 102, 214 and 215: any program may have got the ports of the middle two.
-    const std::string high =
-        " 1: 00000000:7F8A\n 2: 00000000:8084\n 3: 00000000:EDE4\n 4: 00000000:EEDE\n";
-    CHECK(domains_in_use(high, handed_out) == std::set<std::uint32_t>{101, 215});
+    CHECK(domains_of({32650, 32900, 60900, 61150}) == std::set<std::uint32_t>{101, 215});
 
     ServiceStatus daemon;
     daemon.domains.emplace_back();

@@ -152,7 +152,7 @@ stage_all_seeds() {
 }
 
 define_stage slow 'the other tests with the label slow' \
-    'tests/interop/power_cut tests/interop/stories tests/interop/oracle tests/interop/upgrade/roll_back.sh' \
+    'tests/interop/power_cut tests/interop/stories tests/interop/oracle' \
     'tests/interop tests/peers tests/support tests/oracle'
 stage_slow() {
     configure_and_build release

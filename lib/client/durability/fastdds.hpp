@@ -459,7 +459,9 @@ class Service : public fast_dds::DomainParticipantListener {
     }
 
     // What the daemon of that reader has told the writer.
-    durability_detail_answer answer_of(const detail::Id& reader, const detail::Id& writer, uint64_t question) const {
+    durability_detail_answer answer_of(const detail::Id& reader,
+                                       const detail::Id& writer,
+                                       uint64_t question) const {
         durability_detail_answer answer = DURABILITY_DETAIL_NO_ANSWER;
         for (const auto& text : answers_) {
             if (durability_detail_is_from(text.second.data(), text.second.size(), reader.data()))

@@ -1,8 +1,8 @@
 // The configuration as values, every default visible. How it is written in YAML:
 // durabilityd.yaml(5).
 //
-// A program that uses the members of the last release keeps compiling. New members are appended to a
-// struct, so that positional initializers keep their meaning.
+// A program that uses the members of the last release keeps compiling. New members are appended to
+// a struct, so that positional initializers keep their meaning.
 #pragma once
 
 #include "durability/contract.hpp"

@@ -1,5 +1,6 @@
 #include "security/access_control/document_reader.hpp"
 
+#include "base/strings.hpp"
 #include "base/text.hpp"
 
 #include <fmt/format.h>
@@ -7,7 +8,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 #include <fnmatch.h>
 
@@ -96,7 +96,7 @@ const std::string& DocumentReader::text(const XmlElement& element) {
 
 std::size_t DocumentReader::choice(const XmlElement& element,
                                    std::initializer_list<std::string_view> words) {
-    const auto* const found = std::ranges::find(words, in_upper_case(text(element)));
+    const auto* const found = std::ranges::find(words, upper_case(text(element)));
     if (found != words.end()) return static_cast<std::size_t>(found - words.begin());
     complain(element,
              fmt::format("<{}> is '{}', not one of {}",
@@ -134,13 +134,9 @@ DomainSet DocumentReader::domains(const XmlElement& rule) {
 }
 
 std::uint32_t DocumentReader::domain_id(const XmlElement& element) {
-    std::string_view digits = text(element);
-    if (digits.starts_with('+')) digits.remove_prefix(1);
-    std::uint32_t id = 0;
-    const auto [end, problem] = std::from_chars(digits.data(), digits.data() + digits.size(), id);
-    if (problem != std::errc{} || end != digits.data() + digits.size())
-        complain(element, fmt::format("'{}' is not a domain id", printable(element.text, 60)));
-    return id;
+    const auto id = parse_integer<std::uint32_t>(without_plus(text(element)));
+    if (!id) complain(element, fmt::format("'{}' is not a domain id", printable(element.text, 60)));
+    return id.value_or(0);
 }
 
 void DocumentReader::complain(const XmlElement& where, std::string_view what) {

@@ -1,10 +1,9 @@
 #include "security/access_control/subject_name.hpp"
 
-#include "base/xml.hpp"
+#include "base/strings.hpp"
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <utility>
 
 namespace durability::security {
@@ -23,7 +22,7 @@ std::string canonical_attribute_type(std::string_view type) {
                                  Alias{"E", "EMAILADDRESS"},
                                  Alias{"EMAIL", "EMAILADDRESS"},
                                  Alias{"1.2.840.113549.1.9.1", "EMAILADDRESS"}};
-    std::string upper = in_upper_case(without_outer_space(type));
+    std::string upper = upper_case(trimmed(type));
     const auto* const alias = std::ranges::find(aliases, upper, &Alias::first);
     return alias == aliases.end() ? upper : std::string(alias->second);
 }
@@ -42,12 +41,10 @@ bool begins_attribute(std::string_view text) {
 
 // Takes what follows a backslash from `rest`: two hexadecimal digits, or one character.
 char take_escaped(std::string_view& rest) {
-    std::uint8_t octet = 0;
-    const bool is_hex =
-        rest.size() >= 2 &&
-        std::from_chars(rest.data(), rest.data() + 2, octet, 16).ptr == rest.data() + 2;
-    const char character = is_hex ? static_cast<char>(octet) : rest.front();
-    rest.remove_prefix(is_hex ? 2 : 1);
+    const auto octet =
+        rest.size() >= 2 ? parse_integer<std::uint8_t>(rest.substr(0, 2), 16) : std::nullopt;
+    const char character = octet ? static_cast<char>(*octet) : rest.front();
+    rest.remove_prefix(octet ? 2 : 1);
     return character;
 }
 
@@ -59,7 +56,7 @@ std::string take_attribute_value(std::string_view& rest, std::string_view separa
     while (!rest.empty()) {
         const char c = rest.front();
         rest.remove_prefix(1);
-        const bool is_space = !is_quoted && without_outer_space({&c, 1}).empty();
+        const bool is_space = !is_quoted && trimmed({&c, 1}).empty();
         if (c == '"' && (is_quoted || value.empty())) {
             is_quoted = !is_quoted;
             continue;
@@ -77,7 +74,7 @@ std::string take_attribute_value(std::string_view& rest, std::string_view separa
 }  // namespace
 
 bool names_subject(std::string_view written, std::vector<NameAttribute> subject) {
-    std::string_view rest = without_outer_space(written);
+    std::string_view rest = trimmed(written);
     const bool is_old_form = rest.starts_with('/');
     if (is_old_form) rest.remove_prefix(1);
     if (!begins_attribute(rest)) return false;

@@ -1,5 +1,7 @@
 #include "security/crypto/validity.hpp"
 
+#include "base/calendar.hpp"
+
 #include <array>
 #include <ctime>
 
@@ -16,10 +18,7 @@ WallTime wall_time_of(std::int64_t unix_seconds) {
 std::string utc_text(WallTime time) {
     const std::time_t seconds =
         std::chrono::duration_cast<std::chrono::seconds>(time.time_since_epoch()).count();
-    std::tm fields{};
-    ::gmtime_r(&seconds, &fields);
-    std::array<char, 40> text{};
-    return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%d %H:%M:%S UTC", &fields)};
+    return format_time(calendar_time(seconds, Zone::utc), "%F %T UTC");
 }
 
 }  // namespace durability::security

@@ -1,7 +1,8 @@
 #include "service/core/limit_book.hpp"
 
+#include "base/strings.hpp"
+
 #include <algorithm>
-#include <charconv>
 
 namespace durability::service {
 namespace {
@@ -19,7 +20,7 @@ void LimitBook::note(const Event& event) {
     std::uint64_t times = 1;
     for (const auto& [key, value] : event.fields) {
         if (key == "limit") limit = value;
-        if (key == "count") std::from_chars(value.data(), value.data() + value.size(), times);
+        if (key == "count") times = parse_integer<std::uint64_t>(value).value_or(1);
     }
     if (!limit.empty()) count_refusal(limit, times);
 }

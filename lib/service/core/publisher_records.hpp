@@ -1,5 +1,5 @@
-// Maps a Publisher to its records in the store (store/LOG-FORMAT.md, section 10). Members that
-// older releases must be able to ignore are in extension records beside the main one. No state.
+// Maps a Publisher to its records in the store (store/LOG-FORMAT.md, section 10). Some members
+// are in extension records beside the main one. No state.
 #pragma once
 
 #include "service/core/context.hpp"

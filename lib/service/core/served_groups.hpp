@@ -177,12 +177,8 @@ struct ServedGroup {
     bool lacks_newest{false};   // that was larger than sample_limit()
     std::uint64_t replayed{0};  // samples handed to late readers in this run
     std::uint64_t resent{0};    // of these, samples that their reader may have had already
-    // By source writer: samples above sample_limit() that never reached the store.
-    struct Oversized {
-        std::uint64_t samples{0};
-        SequenceNumber last{0};
-    };
-    std::map<Guid, Oversized> oversized;
+    // By source writer: the last sample above sample_limit() that never reached the store.
+    std::map<Guid, SequenceNumber> oversized;
     MissedSamples missed;
     RestartLoop restarts;  // written by SourceTable
     // Late readers wait until then, because samples wait for their ruling. Set by OwnerWatch.

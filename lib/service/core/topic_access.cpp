@@ -68,7 +68,7 @@ std::optional<security::Refusal> TopicAccess::withholding(const GroupKey& key) c
     return security::Refusal{
         fmt::format("its samples are withheld, because they were recorded {}", conflict),
         fmt::format("restore the earlier security settings, or run {} to serve the samples anyway",
-                    cited(shell_command("sudo durabilityctl adopt", name)))};
+                    cited(ctl_command("adopt", name)))};
 }
 
 std::optional<security::Refusal> TopicAccess::obstacle(const GroupKey& key) const {

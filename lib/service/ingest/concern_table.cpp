@@ -44,8 +44,7 @@ Buffer conflict_key(const GroupKey& key) {
 }
 
 std::string dismiss_command(const std::string& topic) {
-    return cited(
-        shell_command("sudo durabilityctl dismiss", ros_topic_of_dds(topic).value_or(topic)));
+    return cited(ctl_command("dismiss", ros_topic_of_dds(topic).value_or(topic)));
 }
 
 }  // namespace
@@ -163,8 +162,7 @@ std::vector<DomainConcern> ConcernTable::all() const {
                          host),
              fmt::format("to use it, see {}; to let that host replace the map, add {} to "
                          "trusted_hosts; then run {}",
-                         cited(shell_command("sudo durabilityctl history",
-                                             ros_topic_of_dds(topic).value_or(topic))),
+                         cited(ctl_command("history", ros_topic_of_dds(topic).value_or(topic))),
                          host,
                          dismiss_command(topic))});
     }

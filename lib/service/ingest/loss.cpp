@@ -37,8 +37,7 @@ ServeReason cause_and_cure(const Loss& loss) {
     const std::string cure_of_early_write =
         "let the writer wait for the service (durabilityd-client(7)), or let it offer "
         "TRANSIENT_LOCAL and run " +
-        cited(shell_command("sudo durabilityctl keep",
-                            ros_topic_of_dds(loss.topic).value_or(loss.topic)));
+        cited(ctl_command("keep", ros_topic_of_dds(loss.topic).value_or(loss.topic)));
     switch (loss.cause) {
         case Loss::Cause::evicted:
             return {fmt::format("{} has evicted {}", option_of(loss.limit), samples),
@@ -108,8 +107,7 @@ std::vector<SampleId> read_counted(ByteReader& in, const std::vector<Loss>& loss
 ServeReason explain(const Loss& loss) {
     ServeReason reason = cause_and_cure(loss);
     reason.cure += "; to accept the loss, run " +
-                   cited(shell_command("sudo durabilityctl dismiss",
-                                       ros_topic_of_dds(loss.topic).value_or(loss.topic)));
+                   cited(ctl_command("dismiss", ros_topic_of_dds(loss.topic).value_or(loss.topic)));
     return reason;
 }
 

@@ -24,18 +24,14 @@ constexpr std::size_t wide = 128;
 // A sample that does not come for so long, though it may be asked for, is beyond that window.
 constexpr Duration stall_timeout = std::chrono::milliseconds{50};
 
-void count_oversized(ServedGroup& group, const Guid& source, SequenceRange numbers) {
+void note_oversized(ServedGroup& group, const Guid& source, SequenceRange numbers) {
     if (!group.oversized.contains(source)) {
         std::erase_if(group.oversized, [&](const auto& entry) {
             return !group.authors.contains(entry.first) && !group.has_writer_of(entry.first);
         });
     }
-    ServedGroup::Oversized& count = group.oversized[source];
-    // After backpressure, the same numbers are received again.
-    const SequenceNumber counted = std::max(count.last, previous(numbers.first));
-    if (numbers.last <= counted) return;
-    count.samples += static_cast<std::uint64_t>(numbers.last.value - counted.value);
-    count.last = numbers.last;
+    SequenceNumber& last = group.oversized[source];
+    last = std::max(last, numbers.last);
 }
 
 // Whether the sample may be from before its source restarted the sequence numbers.
@@ -190,7 +186,7 @@ void Recorder::skip(ServedGroup& group,
     bool is_reported = false;
     if (range.too_large) {
         if (!group.is_outranked(source)) group.lacks_newest = true;
-        count_oversized(group, source.source, numbers);
+        note_oversized(group, source.source, numbers);
         const std::string limit(sample_limit(context_.config.limits, group).option);
         context_.report(make_event(EventKind::SampleRejected,
                                    {{"topic", group.meta.key.topic},

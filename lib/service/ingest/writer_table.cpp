@@ -334,7 +334,7 @@ void WriterTable::follow_sample_limit(ServedGroup& group, Now now) {
         const auto status = participant_.writer_status(guid);
         const auto refused = group.oversized.find(writer.source);
         if (!has_grown || !group.lacks_newest || !status || refused == group.oversized.end() ||
-            refused->second.last != status->received)
+            refused->second != status->received)
             continue;
         group.lacks_newest = false;
         participant_.unmatch_writer(guid, true);

@@ -64,14 +64,13 @@ void AccessGate::tell(IpAddress address,
                       std::string_view subject,
                       Now now) {
     context_.events.report(
-        context_.domain_event(
-            EventKind::PeerRefused,
-            {{"address", to_string(address)},
-             {"reason", reason(address)},
-             {"datagrams", std::to_string(datagrams)},
-             {"cure",
-              format_advice("to admit the machine, change access in the configuration, then "
-                            "run 'sudo durabilityctl reload'")}}),
+        context_.domain_event(EventKind::PeerRefused,
+                              {{"address", to_string(address)},
+                               {"reason", reason(address)},
+                               {"datagrams", std::to_string(datagrams)},
+                               {"cure",
+                                format_advice("to admit the machine, change access in the "
+                                              "configuration, then run '{ctl} reload'")}}),
         subject,
         now);
 }

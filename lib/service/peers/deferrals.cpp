@@ -143,8 +143,7 @@ std::vector<DomainConcern> Deferrals::concerns() const {
                          "topic before this one, and was away",
                          keeper->name),
              fmt::format("start that daemon; if its samples do not belong here, run {}",
-                         cited(shell_command("sudo durabilityctl dismiss",
-                                             ros_topic_of_dds(topic).value_or(topic))))});
+                         cited(ctl_command("dismiss", ros_topic_of_dds(topic).value_or(topic))))});
     }
     return concerns;
 }

@@ -2,12 +2,12 @@
 
 #include "base/byte_strings.hpp"
 #include "base/crc32c.hpp"
+#include "base/strings.hpp"
 #include "service/core/timing.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <tuple>
 #include <utility>
 
@@ -28,12 +28,6 @@ constexpr std::string_view keeps_key = "durabilityd.keeps";
 constexpr std::string_view defers_key = "durabilityd.defers";
 constexpr std::uint64_t greatest_priority = 1'000'000;
 constexpr std::size_t longest_host = 255;
-
-std::uint64_t parse_number(std::string_view text) {
-    std::uint64_t value = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-    return error == std::errc{} && end == text.data() + text.size() ? value : 0;
-}
 
 // Prefixes with blanks between them.
 std::vector<GuidPrefix> parse_prefixes(std::string_view text) {
@@ -127,10 +121,9 @@ std::vector<std::string> Marks::to_texts() const {
 void Marks::add_text(std::string_view text) {
     for (; text.size() >= digits_of_mark && marks_.size() < most;
          text.remove_prefix(digits_of_mark)) {
-        std::uint32_t mark = 0;
-        const char* end = text.data() + digits_of_mark;
-        if (std::from_chars(text.data(), end, mark, 16).ptr != end) return;
-        marks_.insert(mark);
+        const auto mark = parse_integer<std::uint32_t>(text.substr(0, digits_of_mark), 16);
+        if (!mark) return;
+        marks_.insert(*mark);
     }
 }
 
@@ -167,9 +160,10 @@ std::optional<ServiceAnnouncement> service_announcement(
             result.role = value == "replay" ? ServiceRole::replay : ServiceRole::ingest;
             has_role = true;
         } else if (name == priority_key) {
-            result.priority = std::min(parse_number(value), greatest_priority);
+            result.priority =
+                std::min(parse_integer<std::uint64_t>(value).value_or(0), greatest_priority);
         } else if (name == run_key) {
-            result.run = parse_number(value);
+            result.run = parse_integer<std::uint64_t>(value).value_or(0);
         } else if (name == host_key) {
             result.host = value.substr(0, longest_host);
         } else {

@@ -133,9 +133,9 @@ void add_writers(const ReaderScope& scope, const ServedGroup& group, RoundInput&
 // What the group's contract and limits have kept out of the store.
 void add_limits(const ServedGroup& group, StoreGaps& gaps) {
     gaps.evicts = gaps.evicts || group.meta.contract.history == ContractHistory::keep_last;
-    for (const auto& [source, oversized] : group.oversized) {
+    for (const auto& [source, last] : group.oversized) {
         if (group.lacks_newest && group.has_writer_of(source))
-            gaps.unstored.push_back({source, oversized.last});
+            gaps.unstored.push_back({source, last});
     }
 }
 

@@ -1,6 +1,5 @@
 #include "service/replay/reader_progress.hpp"
 
-
 #include <algorithm>
 #include <utility>
 

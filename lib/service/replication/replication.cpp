@@ -109,11 +109,10 @@ void Replication::release_disposes() {
 
 Status Replication::check_order() const {
     if (!orders_.is_full()) return {};
-    return fail(
-        Errc::resource_limit,
-        format_advice("{} purges and dismissals wait for a member that is away; start it, or "
-                      "run 'sudo durabilityctl remove-member NAME'",
-                      OrderBook::most));
+    return fail(Errc::resource_limit,
+                format_advice("{0} purges and dismissals wait for a member that is away; start it, "
+                              "or run '{ctl} remove-member NAME'",
+                              OrderBook::most));
 }
 
 void Replication::add_order(Order order, MonoTime given, Now now) {

@@ -69,7 +69,7 @@ std::optional<DomainConcern> Replication::concern_about(const std::string& membe
             "fails where it may have more.",
             member),
         fmt::format("start its daemon; if it is gone for good, run {}",
-                    cited(shell_command("sudo durabilityctl remove-member", member)))};
+                    cited(ctl_command("remove-member", member)))};
 }
 
 // Release 1.0.0 copied from every daemon that it met.

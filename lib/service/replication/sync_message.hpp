@@ -45,7 +45,7 @@ struct GroupOffer {
     bool stays_on_host{false};
     QosDuration lifespan{infinite_qos_duration};
     DurabilityServiceQos retention{};
-    bool is_held{false};  // its samples still wait for a publisher, by the rule's `hold`
+    bool is_held{false};     // its samples still wait for a publisher, by the rule's `hold`
     std::uint64_t depth{0};  // the values that the group keeps of an instance
     friend bool operator==(const GroupOffer&, const GroupOffer&) = default;
 };

@@ -182,14 +182,14 @@ void explain_unmatched(const DomainView& domain,
         match.policy = "the rule's readers";
         match.offered = "local";
         match.requested = "another host";
-        match.cure = format_advice(
-            "give the topic a rule with readers: all, or use 'sudo durabilityctl keep TOPIC'");
+        match.cure =
+            format_advice("give the topic a rule with readers: all, or use '{ctl} keep TOPIC'");
     }
     if (fits && !group.policy.has_readers()) {
         match.policy = "the rule's readers";
         match.offered = "none";
         match.requested = "this reader";
-        match.cure = format_advice("if an old value is safe, use 'sudo durabilityctl keep TOPIC'");
+        match.cure = format_advice("if an old value is safe, use '{ctl} keep TOPIC'");
     }
     if (fits && group.meta.key.stays_on_host &&
         !domain.replay_side.spdp().location_of(data.guid.prefix).is_local) {

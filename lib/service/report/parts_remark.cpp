@@ -39,8 +39,7 @@ std::string parts_remark(const ServedGroup& group, const SourceTable& sources) {
     return fmt::format(
         "the topic is one value, so a node's newer message outdates that of an ended node; if each "
         "node publishes its own part, run {}",
-        cited(shell_command("sudo durabilityctl keep --each-node",
-                            ros_topic_of_dds(topic).value_or(topic))));
+        cited(ctl_command("keep --each-node", ros_topic_of_dds(topic).value_or(topic))));
 }
 
 }  // namespace durability::service

@@ -115,10 +115,9 @@ std::string address_text(const Locator& locator) {
 std::string cure_of_oversize(std::string_view limit, const std::string& topic) {
     if (limit == "limits.sample_size")
         return "raise limits.sample_size, restart the daemon, and publish again";
-    return fmt::format(
-        "run {} to keep it on disk, or raise {}",
-        cited(shell_command("sudo durabilityctl keep", ros_topic_of_dds(topic).value_or(topic))),
-        limit);
+    return fmt::format("run {} to keep it on disk, or raise {}",
+                       cited(ctl_command("keep", ros_topic_of_dds(topic).value_or(topic))),
+                       limit);
 }
 
 // What the store found counts after what keeps samples out, and before what is as it should be.

@@ -67,8 +67,7 @@ ServeReason explain_internal(std::string_view topic, const TopicRule* rule) {
         return reason;
     }
     if (!is_utf8(topic)) {  // YAML cannot spell such a name.
-        reason.cure = fmt::format("run {} to keep the topic",
-                                  cited(shell_command("sudo durabilityctl keep", topic)));
+        reason.cure = fmt::format("run {} to keep the topic", cited(ctl_command("keep", topic)));
         return reason;
     }
     const std::string pattern = exact_pattern(topic);
@@ -92,7 +91,7 @@ ServeReason explain_uncovered(const TopicRule* rule, const std::string& topic) {
     }
     return {std::move(text),
             fmt::format("if an old value is safe, {} gives the topic crash cover",
-                        cited(shell_command("sudo durabilityctl keep --after-crash", topic)))};
+                        cited(ctl_command("keep --after-crash", topic)))};
 }
 
 // A writer's cleanup delay would delete what the operator has asked to keep. ROS 2 itself cannot
@@ -105,7 +104,7 @@ bool overrides_announced_cleanup(const TopicRule& rule, const GroupKey& key) {
 
 ServeReason left_alone(std::string_view publisher) {
     return {fmt::format("crash cover does not record {}", publisher),
-            format_advice("to keep the topic anyway, use 'sudo durabilityctl keep TOPIC'")};
+            format_advice("to keep the topic anyway, use '{ctl} keep TOPIC'")};
 }
 
 }  // namespace
@@ -115,12 +114,12 @@ const TopicRule* find_rule(std::span<const TopicRule> rules,
                            std::string_view type,
                            std::span<const std::string> partitions) {
     const auto matches = [&](const TopicRule& rule) {
-        if (!config::matches_name(rule, topic) || !glob_matches(rule.type, type) ||
+        if (!config::matches_name(rule, topic) || !matches_pattern(rule.type, type) ||
             (rule.kind == TopicKind::command && !config::is_command_or_flag(topic, type)))
             return false;
-        if (partitions.empty()) return glob_matches(rule.partition, "");
+        if (partitions.empty()) return matches_pattern(rule.partition, "");
         return std::ranges::any_of(partitions, [&](const std::string& partition) {
-            return glob_matches(rule.partition, partition);
+            return matches_pattern(rule.partition, partition);
         });
     };
     const auto found = std::ranges::find_if(rules, matches);

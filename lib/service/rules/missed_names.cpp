@@ -19,7 +19,7 @@ std::optional<MissedName> find_missed_name(std::span<const TopicRule> rules,
     const TopicRule* const deciding = find_rule(rules, key);
     for (const TopicRule& rule : rules) {
         if (&rule == deciding) break;
-        if (!glob_matches(rule.topic, ros->substr(1)) || !glob_matches(rule.type, key.type) ||
+        if (!matches_pattern(rule.topic, ros->substr(1)) || !matches_pattern(rule.type, key.type) ||
             !rule.ros_alias.empty() || config::unwritten_ros_pattern(rule, rules).empty())
             continue;
         return MissedName{

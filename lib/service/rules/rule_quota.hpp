@@ -16,7 +16,7 @@ namespace durability::service {
 
 [[nodiscard]] inline std::string cure_of_quota(const std::string& topic) {
     return "give the topic a rule, as with " +
-           cited(shell_command("sudo durabilityctl keep", ros_topic_of_dds(topic).value_or(topic)));
+           cited(ctl_command("keep", ros_topic_of_dds(topic).value_or(topic)));
 }
 
 }  // namespace durability::service

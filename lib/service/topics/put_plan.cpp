@@ -57,8 +57,7 @@ Status check_rule(const TopicRule* rule, const GroupKey& key) {
         reason.text = is_cover ? "only crash cover serves the topic, so no reader would get it"
                                : "no rule keeps the topic";
         const std::string name = ros_topic_of_dds(key.topic).value_or(key.topic);
-        reason.cure =
-            fmt::format("run {} first", cited(shell_command("sudo durabilityctl keep", name)));
+        reason.cure = fmt::format("run {} first", cited(ctl_command("keep", name)));
     }
     return fail(Errc::configuration, fmt::format("{}; {}", reason.text, reason.cure));
 }

@@ -3,8 +3,8 @@
 #include "types/definition_text.hpp"
 
 #include "base/quoting.hpp"
+#include "base/strings.hpp"
 #include "base/text.hpp"
-#include "config/quantity.hpp"
 #include "exchange/state_format.hpp"
 
 #include <fmt/format.h>
@@ -39,7 +39,7 @@ class YamlBudget {
         for (const auto& entry : map) {
             spend(map, 1);
             const std::string& name = entry.first.Scalar();
-            if (name.size() == key.size() && config::lower_case(name) == key) return entry.second;
+            if (name.size() == key.size() && lower_case(name) == key) return entry.second;
         }
         return {};
     }
@@ -64,7 +64,7 @@ class YamlBudget {
 
 OfferedQos read_profile(const YAML::Node& profile, YamlBudget& yaml) {
     const auto is = [&](std::string_view policy, std::string_view number, std::string_view word) {
-        const std::string value = config::lower_case(yaml.text(profile, policy));
+        const std::string value = lower_case(yaml.text(profile, policy));
         return value == number || value == word;
     };
     OfferedQos qos;
@@ -100,9 +100,9 @@ OfferedQos read_profiles(const YAML::Node& profiles, YamlBudget& yaml) {
 }
 
 Status check_storage(const YAML::Node& root, YamlBudget& yaml) {
-    const std::string storage = config::lower_case(yaml.text(root, "storage_identifier"));
-    const std::string mode = config::lower_case(yaml.text(root, "compression_mode"));
-    const std::string format = config::lower_case(yaml.text(root, "compression_format"));
+    const std::string storage = lower_case(yaml.text(root, "storage_identifier"));
+    const std::string mode = lower_case(yaml.text(root, "compression_mode"));
+    const std::string format = lower_case(yaml.text(root, "compression_format"));
     std::string problem;
     if (!mode.empty() && mode != "none" && !format.empty() && format != "zstd")
         problem = fmt::format("the bag's compression is {}", printable(format));

@@ -6,8 +6,8 @@
 #include "base/byte_strings.hpp"
 #include "base/quoting.hpp"
 #include "base/regular_file.hpp"
+#include "base/strings.hpp"
 #include "base/text.hpp"
-#include "config/quantity.hpp"
 
 #include <fmt/format.h>
 
@@ -28,7 +28,7 @@ std::vector<std::string> other_images_beside(const std::filesystem::path& yaml,
     std::error_code ignored;
     for (const auto& entry : std::filesystem::directory_iterator(
              yaml.has_parent_path() ? yaml.parent_path() : ".", ignored)) {
-        const std::string ending = config::lower_case(entry.path().extension().string());
+        const std::string ending = lower_case(entry.path().extension().string());
         if ((ending == ".pgm" || ending == ".png" || ending == ".ppm") &&
             entry.is_regular_file(ignored) &&
             !std::filesystem::equivalent(entry.path(), image, ignored))
@@ -45,7 +45,7 @@ std::string likely_image(const std::filesystem::path& image, const std::filesyst
     std::string wanted = image.string().substr(image.string().find_last_of("/\\") + 1);
     if (std::ranges::count(names, wanted) > 0) return wanted;
     const auto stem = [](const std::filesystem::path& file) {
-        return config::lower_case(file.stem().string());
+        return lower_case(file.stem().string());
     };
     for (const std::string& similar : {stem(wanted), stem(yaml)}) {
         if (const auto found = std::ranges::find(names, similar, stem); found != names.end())

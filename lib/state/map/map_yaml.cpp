@@ -3,8 +3,8 @@
 #include "types/definition_text.hpp"
 
 #include "base/quoting.hpp"
+#include "base/strings.hpp"
 #include "base/text.hpp"
-#include "config/quantity.hpp"
 
 #include <fmt/format.h>
 #include <yaml-cpp/yaml.h>
@@ -27,7 +27,7 @@ class MapKeys {
     // A null node if the key is missing.
     [[nodiscard]] YAML::Node find(std::string_view key) const {
         for (const auto& entry : document_) {
-            if (config::lower_case(entry.first.Scalar()) == key) return entry.second;
+            if (lower_case(entry.first.Scalar()) == key) return entry.second;
         }
         return {};
     }
@@ -96,7 +96,7 @@ MapSettings read_map_settings(MapKeys& keys) {
 }  // namespace
 
 std::optional<MapMode> parse_map_mode(std::string_view name) {
-    const auto* const found = std::ranges::find(map_mode_names, config::lower_case(name));
+    const auto* const found = std::ranges::find(map_mode_names, lower_case(name));
     if (found == map_mode_names.end()) return std::nullopt;
     return static_cast<MapMode>(found - map_mode_names.begin());
 }

@@ -2,6 +2,7 @@
 
 #include "types/definition_text.hpp"
 
+#include "base/strings.hpp"
 #include "model/ros_names.hpp"
 
 #include <fmt/format.h>

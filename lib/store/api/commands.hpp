@@ -389,6 +389,7 @@ struct BeginPut {
     WallTime now{};
     // The put fails if the state that it replaces should become a version, and cannot.
     bool needs_version{true};
+    std::optional<Duration> stood{};  // of a pin
 };
 struct PutSamples {
     std::uint64_t ticket{0};

@@ -47,13 +47,13 @@ TopicStatus topic_status(const GroupStatus& group) {
             fmt::format("{} of the topic {} damaged and quarantined, so samples are missing",
                         counted(group.damaged_files, "file"),
                         group.damaged_files == 1 ? "was" : "were");
-        topic.cure = format_advice("stop the daemon and run 'sudo durabilityctl repair'");
+        topic.cure = format_advice("stop the daemon and run {repair}");
     }
     if (!group.forbidden.empty()) {
         topic.reason = "the samples of an unreadable file are missing: " + group.forbidden;
         topic.cure = format_advice(
-            "make the daemon's user the owner of all files of the store (sudo chown -R), then "
-            "restart the daemon");
+            "make the daemon's user the owner of all files of the store ({chown}), then restart "
+            "the daemon");
     }
     if (!group.stays.empty()) {
         const bool on_disk = group.meta.storage == StorageKind::disk;

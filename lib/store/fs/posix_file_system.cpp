@@ -1,6 +1,7 @@
 #include "store/fs/posix_file_system.hpp"
 
 #include "base/regular_file.hpp"
+#include "base/strings.hpp"
 #include "base/unique_fd.hpp"
 
 #include <fmt/format.h>
@@ -9,7 +10,6 @@
 #include <array>
 #include <atomic>
 #include <cerrno>
-#include <charconv>
 #include <mutex>
 #include <system_error>
 #include <thread>
@@ -130,8 +130,8 @@ bool leads_to(const std::string& path, int fd) {
 std::string holder_of(int fd) {
     std::array<char, 24> text{};
     const ssize_t got = fd < 0 ? 0 : ::pread(fd, text.data(), text.size(), 0);
-    long pid = 0;
-    if (got > 0) std::from_chars(text.data(), text.data() + got, pid);
+    const std::string_view line(text.data(), got > 0 ? static_cast<std::size_t>(got) : 0);
+    const long pid = parse_integer<long>(trimmed(line)).value_or(0);
     return pid > 0 ? fmt::format("held by process {}", pid) : "held by another process";
 }
 

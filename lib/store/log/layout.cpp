@@ -2,20 +2,15 @@
 
 #include "base/bytes.hpp"
 #include "base/md5.hpp"
+#include "base/strings.hpp"
 #include "store/log/group_meta.hpp"
 
 #include <fmt/format.h>
-
-#include <charconv>
 
 namespace durability::store {
 namespace {
 
 constexpr std::string_view buffer_prefix = "buffer-";
-
-bool is_lower_hex(std::string_view text) {
-    return text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
-}
 
 bool is_plain_name(std::string_view name) {
     return name == layout::records || name == layout::recent || name == layout::meta ||
@@ -49,13 +44,7 @@ std::string group_folder_name(const GroupHash& hash) {
 }
 
 std::optional<GroupHash> parse_group_folder(std::string_view name) {
-    if (name.size() != 32 || !is_lower_hex(name)) return std::nullopt;
-    GroupHash octets{};
-    for (std::size_t i = 0; i < octets.size(); ++i) {
-        const char* const at = name.data() + 2 * i;
-        std::from_chars(at, at + 2, octets[i], 16);
-    }
-    return octets;
+    return parse_hex<16>(name);
 }
 
 std::string buffer_folder_name(const GroupHash& hash) {
@@ -79,9 +68,7 @@ std::optional<LogName> parse_log_name(std::string_view name) {
     const auto octets = parse_group_folder(name.substr(0, 32));  // also 32 hex digits
     const std::string_view digits = name.substr(33, 8);
     if (!octets || !is_lower_hex(digits)) return std::nullopt;
-    LogName result{guid_from_octets(*octets), 0};
-    std::from_chars(digits.data(), digits.data() + digits.size(), result.segment, 16);
-    return result;
+    return LogName{guid_from_octets(*octets), parse_integer<std::uint32_t>(digits, 16).value()};
 }
 
 bool is_leftover(std::string_view name) {

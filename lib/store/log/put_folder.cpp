@@ -1,9 +1,10 @@
 #include "store/log/put_folder.hpp"
 
+#include "base/strings.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 #include <tuple>
 
@@ -55,9 +56,8 @@ PutFolders::PutFolders(const StoreOptions& options, std::uint64_t id)
 
 std::optional<std::uint64_t> PutFolders::parse_name(std::string_view name) {
     if (!name.starts_with(put_folder_start)) return std::nullopt;
-    std::uint64_t id = 0;
-    std::from_chars(name.data() + put_folder_start.size(), name.data() + name.size(), id, 16);
-    return put_folder_name(id) == name ? std::optional(id) : std::nullopt;
+    const auto id = parse_integer<std::uint64_t>(name.substr(put_folder_start.size()), 16);
+    return id && put_folder_name(*id) == name ? id : std::nullopt;
 }
 
 Result<std::string> PutFolders::stage(FileSystem& files,

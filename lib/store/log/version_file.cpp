@@ -2,11 +2,11 @@
 
 #include "base/byte_strings.hpp"
 #include "base/crc32c.hpp"
+#include "base/strings.hpp"
 #include "store/log/log_scan.hpp"
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <utility>
 
 namespace durability::store {
@@ -33,8 +33,9 @@ std::optional<VersionName> parse_version_name(std::string_view name) {
     constexpr std::uint64_t greatest = std::uint64_t{1} << 53U;  // exact in JSON
     const auto topic = parse_group_folder(name.substr(0, digits));
     if (!topic || name.size() <= digits) return std::nullopt;
-    VersionName parsed{*topic, 0, name.ends_with(".pinned")};
-    std::from_chars(name.data() + digits + 1, name.data() + name.size(), parsed.number);
+    const std::string_view number = split(name.substr(digits + 1), ".").front();
+    const VersionName parsed{
+        *topic, parse_integer<std::uint64_t>(number).value_or(0), name.ends_with(".pinned")};
     if (parsed.number == 0 || parsed.number > greatest || version_file_name(parsed) != name)
         return std::nullopt;
     return parsed;

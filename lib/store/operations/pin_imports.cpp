@@ -31,6 +31,7 @@ void PinImports::begin(BeginPut command) {
     command.description.revision.newest = 0;
     Import& pin =
         imports_.try_emplace(command.id, std::move(command.description), options_).first->second;
+    if (command.stood >= Duration{}) pin.summary.lifetime = *command.stood;
     pin.outcome = command.dry_run ? Status(fail(Errc::invalid_argument, "mode pin has no dry run"))
                                   : create_file(pin);
 }
@@ -44,8 +45,9 @@ Status PinImports::create_file(Import& pin) {
         return fail(Errc::invalid_argument,
                     "the description has no valid count and size of samples");
     const Date now = clock_.date_of(reporter_.now());
-    pin.summary = {
-        .saved_in = now.arrival, .saved = now.wall, .sources = imported_sources(description)};
+    pin.summary.saved_in = now.arrival;
+    pin.summary.saved = now.wall;
+    pin.summary.sources = imported_sources(description);
     pin.version = &versions_.plan(description, true);
     auto file = saver_.create_file(*pin.version, pin.summary, description);
     if (!file) return tl::unexpected(file.error());

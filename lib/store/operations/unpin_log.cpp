@@ -45,7 +45,8 @@ FeedPins UnpinLog::feed() const {
     for (const auto& [topic, versions] : versions_.all()) {
         for (const StoredVersion& version : versions) {
             if (!version.is_readable_pin()) continue;
-            pins.pinned.push_back({version.topic, version.name.number, pin_id_of(version)});
+            pins.pinned.push_back(
+                {version.topic, version.name.number, pin_id_of(version), version.stood()});
             // The file's name counts, even if the stored list of unpins still has the pin.
             std::erase(pins.unpinned, pins.pinned.back().id);
         }

@@ -127,7 +127,7 @@ std::vector<DomainConcern> concerns_of(const std::map<std::string, Error>& refus
     for (const std::string& folder : unread_folders) {
         concerns.push_back({"",
                             "The samples in " + folder + " cannot be read, and are not served.",
-                            format_advice("stop the daemon and run 'sudo durabilityctl repair'")});
+                            format_advice("stop the daemon and run {repair}")});
     }
     return concerns;
 }

@@ -21,11 +21,12 @@ constexpr std::uint64_t snapshot_memory = 16U << 20U;
 
 tl::unexpected<Error> damaged_frame(const Snapshot::Origin& origin, std::uint64_t offset) {
     if (origin.is_damaged) origin.is_damaged->test_and_set();
-    return fail(Errc::corrupt,
-                format_advice("read {}: the frame at offset {} is damaged; stop the daemon and run "
-                              "'sudo durabilityctl repair'",
-                              origin.path,
-                              offset));
+    return fail(
+        Errc::corrupt,
+        format_advice(
+            "read {0}: the frame at offset {1} is damaged; stop the daemon and run {repair}",
+            origin.path,
+            offset));
 }
 
 // Calls `visit` with the live entries of all indexes, in arrival order.

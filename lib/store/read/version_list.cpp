@@ -118,8 +118,6 @@ VersionList list_versions(const StoreContext& store,
 }
 
 TopicVersion shown_version(const StoredVersion& version) {
-    // A state whose beginning is unknown counts as one that has stood since 1970.
-    const bool is_lifetime_known = version.summary.lifetime < std::chrono::years{30};
     return {.number = version.name.number,
             .written = version.summary.written,
             .sources = version.summary.sources,
@@ -129,7 +127,7 @@ TopicVersion shown_version(const StoredVersion& version) {
             .is_damaged = version.is_damaged,
             .is_in_memory = version.storage == StorageKind::memory,
             .is_of_crash = version.summary.is_of_crash,
-            .stood = is_lifetime_known ? std::optional(version.summary.lifetime) : std::nullopt};
+            .stood = version.stood()};
 }
 
 TopicHistory history_of_topic(const StoreContext& store,

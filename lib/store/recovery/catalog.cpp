@@ -690,9 +690,7 @@ void GroupLoader::finish_unread() {
          {"reason", fmt::format("retained samples are in no file: {}", group_.unread.missing())},
          {"topic", group_.meta.key.topic},
          {"action",
-          format_advice(
-              "restore the missing files, or run 'sudo durabilityctl repair' to give up their "
-              "samples")}});
+          format_advice("restore the missing files, or run {repair} to give up their samples")}});
 }
 
 void GroupLoader::finish_writers() {

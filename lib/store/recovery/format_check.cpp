@@ -10,7 +10,7 @@ namespace {
 
 struct NewerFile {
     std::string path;
-    FileHeader header;
+    std::uint32_t format{0};
 };
 
 // A store has files in its own folder, and one level below.
@@ -20,13 +20,11 @@ std::optional<NewerFile> find_newer(FileSystem& files, const std::string& folder
         if (kind == FileKind::directory && depth > 0) {
             if (auto newer = find_newer(files, path, depth - 1)) return newer;
         }
-        if (kind != FileKind::regular || is_leftover(name) ||
-            is_set_aside(name))
-            continue;
-        const auto front = files.open(path, OpenMode::read_only).and_then([](const auto& file) {
-            return read_header(*file);
-        });
-        if (front && front->verdict == HeaderVerdict::newer) return NewerFile{path, front->header};
+        if (kind != FileKind::regular || is_leftover(name) || is_set_aside(name)) continue;
+        const auto file = files.open(path, OpenMode::read_only);
+        const auto front = file ? read_header(**file) : FoundHeader{};
+        if (front && front->verdict == HeaderVerdict::newer)
+            return NewerFile{path, front->header.version};
     }
     return std::nullopt;
 }
@@ -43,10 +41,10 @@ Status check_formats(FileSystem& files,
         reporter.report(out,
                         EventKind::NewerStoreFormat,
                         {{"file", newer->path},
-                         {"reason", newer_format_reason(newer->header.version)},
+                         {"reason", newer_format_reason(newer->format)},
                          {"effect", "the store is not opened"},
                          {"cure", std::string(newer_format_cure)}});
-        return refuse_newer(newer->path, {.header = newer->header});
+        return fail(Errc::version, "read " + newer->path + ": " + newer_format_text(newer->format));
     }
     return {};
 }

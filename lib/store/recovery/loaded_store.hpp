@@ -27,8 +27,7 @@ struct LoadedStore {
     Evictor evictor{groups, segments, queue};
     VersionTable versions{files, options, reporter};
     Takeovers takeovers{options, segments, versions};
-    Recovery recovery{
-        {context, records, recent, arrivals, queue, evictor, versions, takeovers}};
+    Recovery recovery{{context, records, recent, arrivals, queue, evictor, versions, takeovers}};
 };
 
 }  // namespace durability::store

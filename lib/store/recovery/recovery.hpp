@@ -20,9 +20,7 @@ class Recovery : private RecoveryParts {
     [[nodiscard]] bool is_loading() const { return !loading_.empty(); }
     [[nodiscard]] bool has_failed() const { return load_failed_; }
     // The folder of a group may hold samples, and is not served.
-    [[nodiscard]] bool has_unread_folders() const {
-        return !unread_folders_.empty();
-    }
+    [[nodiscard]] bool has_unread_folders() const { return !unread_folders_.empty(); }
     // The folders that were left alone at the start, and that no group has opened since.
     [[nodiscard]] std::vector<std::string> unread_folders() const;
     // Reads one segment. Returns the group if that completed it, else null.

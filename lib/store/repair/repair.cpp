@@ -1,6 +1,7 @@
 #include "store/repair/repair.hpp"
 
 #include "store/log/folders.hpp"
+#include "store/recovery/format_check.hpp"
 #include "store/recovery/record_salvage.hpp"
 #include "store/repair/group_repair.hpp"
 

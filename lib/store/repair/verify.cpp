@@ -1,12 +1,12 @@
 #include "store/repair/verify.hpp"
 
+#include "base/strings.hpp"
 #include "store/log/group_meta.hpp"
 #include "store/log/layout.hpp"
 #include "store/log/record_file.hpp"
 #include "store/log/version_file.hpp"
 #include "store/log/writer_policies.hpp"
 
-#include <charconv>
 #include <tuple>
 
 namespace durability::store {
@@ -84,8 +84,7 @@ class Verifier {
             FileReport one;
             one.path = join(folder, entry.name);
             Status done;
-            if (entry.kind == FileKind::directory && depth > 0 &&
-                is_folder_of_ours(entry.name)) {
+            if (entry.kind == FileKind::directory && depth > 0 && is_folder_of_ours(entry.name)) {
                 one.role = FileRole::folder;
                 done = walk(one.path, depth - 1);
                 if (done) continue;
@@ -100,11 +99,8 @@ class Verifier {
     }
 
     static bool is_folder_of_ours(std::string_view name) {
-        if (parse_group_folder(name) || parse_buffer_folder(name) || name == layout::versions)
-            return true;
-        unsigned domain = 0;
-        const auto parsed = std::from_chars(name.data(), name.data() + name.size(), domain);
-        return parsed.ec == std::errc{} && parsed.ptr == name.data() + name.size();
+        return parse_group_folder(name) || parse_buffer_folder(name) || name == layout::versions ||
+               parse_integer<std::uint32_t>(name);
     }
 
     static FileRole role_of(std::string_view name) {

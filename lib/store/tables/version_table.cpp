@@ -308,9 +308,8 @@ Status VersionTable::set_pinned(const StoredVersion& version, bool is_pinned) {
     const VersionName next{version.name.topic, version.name.number, is_pinned};
     if (version.name.is_pinned == is_pinned) return {};
     if (version.storage == StorageKind::memory)
-        return fail(
-            Errc::configuration,
-            format_advice("the version is in memory; run 'sudo durabilityctl keep TOPIC' first"));
+        return fail(Errc::configuration,
+                    format_advice("the version is in memory; run '{ctl} keep TOPIC' first"));
     Status done = is_pinned ? check_new_pin(next.topic, version.file_size) : Status{};
     if (done) done = files_.rename(path_of(version), path_of(next, version.storage));
     if (!done) return done;

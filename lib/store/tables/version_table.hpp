@@ -23,6 +23,11 @@ struct StoredVersion {
     [[nodiscard]] bool has_sample(const Guid& writer, Arrival arrival) const {
         return !is_damaged && arrival <= revision.newest && writers.contains(writer);
     }
+    // A state whose beginning is unknown counts as one that has stood since 1970.
+    [[nodiscard]] std::optional<Duration> stood() const {
+        return summary.lifetime < std::chrono::years{30} ? std::optional(summary.lifetime)
+                                                         : std::nullopt;
+    }
     // Whether it may give way when that storage lacks space.
     [[nodiscard]] bool is_spare_in(StorageKind place) const {
         return is_saved && !name.is_pinned && storage == place;

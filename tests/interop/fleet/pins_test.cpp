@@ -1,6 +1,8 @@
 // A pinned map reaches the server, stays there, and comes back as a pin.
 #include "computer.hpp"
 
+#include "base/clock.hpp"
+
 #include <catch2/catch.hpp>
 
 #include <filesystem>
@@ -34,8 +36,10 @@ nlohmann::json oldest_local_version(Computer& robot) {
 
 void pin_the_good_map(Computer& robot) {
     robot.publish(good);
+    const MonoTime published = system_now().mono;
     robot.start_link();
     robot.await("event=TopicSent");
+    REQUIRE(test::wait_until([&] { return system_now().mono - published > 1s; }, patience));
     REQUIRE_THAT(run_tool(robot.world(), {"pin", "/map"}), Contains("is pinned"));
     robot.await("event=PinSent");
 }
@@ -52,7 +56,9 @@ TEST_CASE("a pinned map survives five mornings of SLAM and a dead card") {
             old_card.await("event=TopicSent");
         }
         pin = oldest_local_version(old_card);
-        pin.erase("stood_ns");  // the fleet's format has no such member
+        const std::int64_t stood = pin.at("stood_ns");
+        CHECK(stood >= 1'000'000'000);
+        pin["stood_ns"] = stood - stood % 1'000'000'000;  // the fleet's format has whole seconds
     }
     CHECK_THAT(servers.run({"history", "r1"}).output, Contains("(pinned)"));
     Computer robot(servers, "r1");

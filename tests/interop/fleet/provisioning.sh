@@ -527,12 +527,12 @@ case_restart() {
     [ ! -s $drop_in ] || fail "an operator's change is undone"
 }
 
-# The commands with sudo in the messages of the sources, with r1 for each operand.
+# The commands in the messages of the sources, with r1 for each operand.
 suggested_commands() {
     cat "$here"/../../../tools/fleet/*/*.cpp | tr '\n' ' ' |
-        sed -E 's/" +"//g; s/(shell_command\("sudo [^"]*)/\1 r1/g' |
-        grep -oE "sudo durability-fleet [a-z][^'\"\\]*" |
-        sed -E 's/^sudo durability-fleet //; s/\{0?\}|NAME/r1/g; s/SERVER/127.0.0.1/' | sort -u
+        sed -E 's/" +"//g; s/fleet_command\( *"([^"]*)/{fleet} \1 r1/g' |
+        grep -oE "\{fleet\} [a-z][^'\"\\]*" |
+        sed -E 's/^\{fleet\} //; s/\{0\}|NAME/r1/g; s/SERVER/127.0.0.1/' | sort -u
 }
 # follow STATUS: runs the first command that the last output suggests.
 follow() {

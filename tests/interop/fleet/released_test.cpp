@@ -25,7 +25,8 @@ Lines recorded(const std::string& release, std::string_view prefix) {
 void unpack(NatsServers& servers, const std::string& release) {
     servers.kill(0);
     servers.erase_storage(0);
-    const std::string archive = test::source_path("tests/released/" + release + "/fleet-state.tar.gz");
+    const std::string archive =
+        test::source_path("tests/released/" + release + "/fleet-state.tar.gz");
     need_success({"tar", {"-xzf", archive, "--no-same-owner", "-C", servers.path("")}, {}});
     fs::rename(servers.path("disk"), servers.path("storage-0"));
     servers.start(0);

@@ -139,8 +139,8 @@ void collect_suggestions(const std::string& source, std::set<std::string>& found
         char closing;
         std::string operand;
     };
-    for (const Form& form : {Form{"'sudo durabilityctl ", '\'', ""},
-                             Form{"shell_command(\"sudo durabilityctl ", '"', " TOPIC"},
+    for (const Form& form : {Form{"'{ctl} ", '\'', ""},
+                             Form{"ctl_command(\"", '"', " TOPIC"},
                              Form{".command(\"", '"', " TOPIC"},
                              Form{"command_for(\"", '"', " TOPIC"}}) {
         for (auto at = source.find(form.opening); at != std::string::npos;

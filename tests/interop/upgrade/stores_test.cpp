@@ -109,8 +109,8 @@ TEST_CASE("the stores of all releases are dumped and served whole", "[cpu:50]") 
                                        "fe44bb8/store-sigkill",
                                        "8b536544/store-sigterm",
                                        "8b536544/store-sigkill",
-"bcd11f60/store-sigterm",
-"bcd11f60/store-sigkill");
+                                       "bcd11f60/store-sigterm",
+                                       "bcd11f60/store-sigkill");
     CAPTURE(store);
     ReleasedWorld world(store);
     world.start_daemon();

@@ -488,7 +488,8 @@ std::string help_text() {
     text += "\nOptions ('durabilityctl COMMAND --help' lists those of one command):\n";
     for (const CommandOption& option : command_options())
         text += help_line(option);
-    return text + format_advice("\nMost commands need sudo. Manual: durabilityctl(1).\n");
+    return text + (installation().uses_sudo ? "\nMost commands need sudo. " : "\n") +
+           "Manual: durabilityctl(1).\n";
 }
 
 std::string help_text(const Command& command) {

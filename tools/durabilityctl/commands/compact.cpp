@@ -132,7 +132,7 @@ Result<Compacted> compact_at_rest(const Arguments& arguments) {
         fmt::format("compact {}: the store in {} has no such topic on disk; {} lists them",
                     quote_if_needed(arguments.words.front()),
                     directory,
-                    cited("sudo durabilityctl topics --state-dir " + shell_word(directory))));
+                    cited(format_advice("{ctl} topics --state-dir {0}", shell_word(directory)))));
 }
 
 }  // namespace
@@ -160,9 +160,8 @@ Outcome run_compact(const Arguments& arguments) {
     if (stuck && result->after.dead >= result->begun.dead_bytes) {
         print_error(fmt::format("{} of samples that are no longer kept could not be freed; {}",
                                 rounded_size(result->after.dead),
-                                arguments.state_dir.empty()
-                                    ? format_advice("see 'sudo durabilityctl events'")
-                                    : format_advice("see 'sudo durabilityctl verify'")));
+                                arguments.state_dir.empty() ? format_advice("see '{ctl} events'")
+                                                            : format_advice("see '{ctl} verify'")));
     }
     return 0;
 }

@@ -115,7 +115,7 @@ Outcome run_echo(const Arguments& arguments) {
             Errc::not_found,
             fmt::format("echo {}: no such topic is stored; if the daemon is running, {} says why",
                         quote_if_needed(typed),
-                        cited(shell_command("sudo durabilityctl explain", typed))));
+                        cited(ctl_command("explain", typed))));
     }
     if (auto checked = check_version(*sources, arguments.kept_version); !checked)
         return tl::unexpected(checked.error());

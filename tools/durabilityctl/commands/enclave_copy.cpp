@@ -26,7 +26,7 @@ tl::unexpected<Error> cannot_copy_to(const fs::path& path) {
     const bool needs_root = errno == EACCES || errno == EPERM;
     const Error error{needs_root ? Errc::permission : Errc::io, errno, "write " + path.string()};
     return fail(error.code,
-                error.text() + (needs_root ? format_advice("; run this command with sudo") : ""));
+                error.text() + (needs_root ? format_advice("; run this command {as_root}") : ""));
 }
 
 Status give_to_group(const fs::path& path, const config::Account& reader, mode_t mode) {

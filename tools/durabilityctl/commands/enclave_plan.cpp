@@ -128,7 +128,7 @@ Result<EnclavePlan> plan_enclave(const std::string& keystore_of_nodes,
         const bool needs_root = files.error().code == Errc::permission;
         return unusable_enclave(fmt::format("cannot {}; {}",
                                             files.error().text(),
-                                            needs_root ? format_advice("run this command with sudo")
+                                            needs_root ? format_advice("run this command {as_root}")
                                                        : "complete the enclave, then try again"));
     }
     for (const Config::Security& where : {configured, original, usual_copy}) {

@@ -146,7 +146,7 @@ class Export {
             is_damaged = true;
             print_error(fmt::format("{} has damaged files, and may be incomplete; see {}",
                                     people_name(topic.topic),
-                                    format_advice("'sudo durabilityctl repair'")));
+                                    format_advice("{repair}")));
         }
         print_text(fmt::format("Exported {} of {} to {} ({}).\n",
                                counted(sample_count_, "sample"),

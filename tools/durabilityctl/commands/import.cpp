@@ -81,10 +81,10 @@ Outcome import_at_rest(const Arguments& arguments) {
     auto outcome = import_into((*daemon)->address(), *plan, arguments.dry_run);
     if (auto stopped = (*daemon)->stop(); !stopped) return tl::unexpected(stopped.error());
     if (outcome && !arguments.dry_run) {
-        print_text(format_advice(
-            "The topics are in the store of domain {}. A daemon serves a latched topic only if a "
-            "rule keeps it: see 'sudo durabilityctl keep TOPIC'.\n",
-            *domain));
+        print_text(
+            format_advice("The topics are in the store of domain {0}. A daemon serves a latched "
+                          "topic only if a rule keeps it: see '{ctl} keep TOPIC'.\n",
+                          *domain));
     }
     return outcome;
 }

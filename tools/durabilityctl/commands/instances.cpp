@@ -3,6 +3,7 @@
 #include "durabilityctl/sources/source.hpp"
 #include "state/store_at_rest.hpp"
 
+#include "base/advice.hpp"
 #include "base/quoting.hpp"
 #include "base/text.hpp"
 #include "store/fs/posix_file_system.hpp"
@@ -38,7 +39,7 @@ Result<InstanceList> list_at_rest(const Arguments& arguments) {
         fmt::format("instances {}: the store in {} has no such topic on disk; {} lists them",
                     quote_if_needed(topic),
                     directory,
-                    cited("sudo durabilityctl topics --state-dir " + shell_word(directory))));
+                    cited(format_advice("{ctl} topics --state-dir {0}", shell_word(directory)))));
 }
 
 Result<InstanceList> list_of_daemon(const Arguments& arguments) {

@@ -231,11 +231,10 @@ tl::unexpected<Error> held_up(const TopicStatus& row, StorageKind wanted, const 
     }
     return fail(
         Errc::io,
-        format_advice(
-            "{} is still {}, and is being moved; 'sudo durabilityctl status' shows when it is {}",
-            topic,
-            place_text(row.storage),
-            place_text(wanted)));
+        format_advice("{0} is still {1}, and is being moved; '{ctl} status' shows when it is {2}",
+                      topic,
+                      place_text(row.storage),
+                      place_text(wanted)));
 }
 
 // Whether the flush interval that was asked for is in force for one of the rows, if there are any.

@@ -55,12 +55,12 @@ std::string effect_of(const RuleForTopic& rule) {
 tl::unexpected<Error> lacks_option(const RuleForTopic& rule,
                                    const TopicSelector& topic,
                                    std::string_view option) {
-    return fail(Errc::configuration,
-                format_advice("the rule at {} decides for {}; write {} there, then run "
-                              "'sudo durabilityctl reload'",
-                              rule.where,
-                              topic.label(),
-                              option));
+    return fail(
+        Errc::configuration,
+        format_advice("the rule at {0} decides for {1}; write {2} there, then run '{ctl} reload'",
+                      rule.where,
+                      topic.label(),
+                      option));
 }
 
 std::string undo_note(const TopicSelector& typed) {
@@ -155,7 +155,7 @@ tl::unexpected<Error> not_permitted(const Error& error) {
     std::string text = error.text();
     if (error.sys_errno != EROFS) {
         text += format_advice(
-            "; the rules of the daemon belong to root, so run this command with sudo");
+            "; the rules of the daemon belong to root, so run this command {as_root}");
     } else {
         text += "; the file system has to be writable for this";
         if (installation().has_unit) text += ", see the example durabilityd-data.service";
@@ -190,12 +190,13 @@ std::string_view place_text(StorageKind storage) {
 }
 
 tl::unexpected<Error> decided_by(const RuleForTopic& rule, const TopicSelector& topic) {
-    return fail(Errc::configuration,
-                format_advice("the rule at {} decides for {}, and {}; change that rule, then run "
-                              "'sudo durabilityctl reload'",
-                              rule.where,
-                              topic.label(),
-                              effect_of(rule)));
+    return fail(
+        Errc::configuration,
+        format_advice(
+            "the rule at {0} decides for {1}, and {2}; change that rule, then run '{ctl} reload'",
+            rule.where,
+            topic.label(),
+            effect_of(rule)));
 }
 
 Status check_as_asked(const RuleForTopic& general,

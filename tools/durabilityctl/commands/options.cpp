@@ -5,6 +5,7 @@
 #include "state/map/map_yaml.hpp"
 
 #include "base/clock.hpp"
+#include "base/strings.hpp"
 #include "base/text.hpp"
 #include "config/quantity.hpp"
 #include "durability/event.hpp"
@@ -13,7 +14,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 namespace durability::ctl {
 namespace {
@@ -41,13 +41,10 @@ Status read_config_option(const std::string& value, Arguments& arguments) {
 }
 
 Status read_domain_option(const std::string& value, Arguments& arguments) {
-    std::uint32_t domain = 0;
-    const char* const end = value.data() + value.size();
-    const auto parsed =
-        std::from_chars(value.data() + (value.starts_with('+') ? 1 : 0), end, domain);
-    if (parsed.ec != std::errc{} || parsed.ptr != end)
+    const auto domain = parse_integer<std::uint32_t>(without_plus(value));
+    if (!domain)
         return bad_option(fmt::format("--domain {} is not a number", quote_if_needed(value)));
-    arguments.domain = domain;
+    arguments.domain = *domain;
     return {};
 }
 
@@ -68,29 +65,26 @@ Status read_related_option(const std::string& text, Arguments& arguments) {
     constexpr std::size_t guid_length = 33;
     arguments.related_writer = parse_guid(text.substr(0, guid_length));
     const std::string_view rest = std::string_view(text).substr(std::min(text.size(), guid_length));
-    std::int64_t number = 0;
-    const auto parsed =
-        std::from_chars(rest.data() + (rest.empty() ? 0 : 1), rest.data() + rest.size(), number);
-    const bool whole = rest.starts_with(':') && parsed.ec == std::errc{} &&
-                       parsed.ptr == rest.data() + rest.size() && number > 0;
-    if (!arguments.related_writer || (!rest.empty() && !whole)) {
+    const std::int64_t number =
+        rest.starts_with(':') ? parse_integer<std::int64_t>(rest.substr(1)).value_or(0) : 0;
+    if (!arguments.related_writer || (!rest.empty() && number <= 0)) {
         return bad_option(
             "--related is the GUID of a request's writer, or GUID:NUMBER, as "
             "'durabilityctl dump' prints them");
     }
-    if (whole) arguments.related_number = SequenceNumber{number};
+    if (number > 0) arguments.related_number = SequenceNumber{number};
     return {};
 }
 
 Status read_payload_option(const std::string& value, Arguments& arguments) {
-    const std::string kind = config::lower_case(value);
+    const std::string kind = lower_case(value);
     if (kind != "hex" && kind != "none") return bad_option("--payload is hex or none");
     arguments.payload = kind == "hex";
     return {};
 }
 
 Status read_format_option(const std::string& value, Arguments& arguments) {
-    const std::string format = config::lower_case(value);
+    const std::string format = lower_case(value);
     if (format != "openmetrics" && format != "prometheus")
         return bad_option("--format is openmetrics or prometheus");
     arguments.prometheus = format == "prometheus";
@@ -247,10 +241,8 @@ std::span<const CommandOption> command_options() {
 }
 
 Result<std::uint64_t> parse_version_number(const std::string& text) {
-    std::uint64_t number = 0;
-    const char* const end = text.data() + text.size();
-    const auto parsed = std::from_chars(text.data() + (text.starts_with('+') ? 1 : 0), end, number);
-    if (parsed.ec == std::errc{} && parsed.ptr == end && number > 0) return number;
+    if (const auto number = parse_integer<std::uint64_t>(without_plus(text)); number > 0U)
+        return *number;
     return bad_option(
         fmt::format("{} is not the number of a version; 'durabilityctl history' lists them",
                     quote_if_needed(text)));

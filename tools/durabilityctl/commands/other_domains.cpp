@@ -68,9 +68,8 @@ std::string copy_commands(const std::string& store_directory,
                           std::uint32_t target) {
     const auto copy = [&](const std::string& version) {
         return format_advice(
-            "  sudo durabilityctl export domain-{0}.mcap --force --state-dir {1} -d {0} "
-            "--topic={2}{3}\n"
-            "  sudo durabilityctl import domain-{0}.mcap -d {4} --topic={2}\n",
+            "  {ctl} export domain-{0}.mcap --force --state-dir {1} -d {0} --topic={2}{3}\n"
+            "  {ctl} import domain-{0}.mcap -d {4} --topic={2}\n",
             history.domain,
             shell_word(store_directory),
             shell_word(ros_topic_of_dds(history.topic).value_or(history.topic)),
@@ -93,8 +92,8 @@ std::vector<std::string> other_domain_notes(const ServiceStatus& status) {
     std::vector<std::string> notes;
     for (const state::DomainFolder& folder : unserved_folders(status.store_directory, served)) {
         notes.push_back(format_advice(
-            "The store also has topics of domain {}, which this daemon does not serve. 'sudo "
-            "ROS_DOMAIN_ID={} durabilityctl setup --dry-run' shows how to move them.",
+            "The store also has topics of domain {0}, which this daemon does not serve. '{env} "
+            "ROS_DOMAIN_ID={1} {tools}durabilityctl setup --dry-run' shows how to move them.",
             folder.domain,
             served.back()));
     }

@@ -26,11 +26,10 @@ Status check_domain_is_free(const Arguments& arguments, std::uint32_t domain) {
     // A daemon that we may not ask, or that does not answer, serves what is configured.
     const auto served = reply ? domains_in(reply->data.domains) : configured_domains();
     if (std::ranges::count(served, domain) == 0) return {};
-    return fail(
-        Errc::in_use,
-        format_advice("the daemon serves domain {}; play in a domain that no robot uses, or "
-                      "give the daemon the state with 'sudo durabilityctl import FILE'",
-                      domain));
+    return fail(Errc::in_use,
+                format_advice("the daemon serves domain {0}; play in a domain that no robot uses, "
+                              "or give the daemon the state with '{ctl} import FILE'",
+                              domain));
 }
 
 bool is_ros_confined_to_host() {

@@ -7,6 +7,7 @@
 #include "types/type_identity.hpp"
 
 #include "base/act_as_owner.hpp"
+#include "base/advice.hpp"
 #include "base/quoting.hpp"
 #include "base/text.hpp"
 #include "store/fs/posix_file_system.hpp"
@@ -26,14 +27,14 @@ std::string why_nothing(const Arguments& arguments, const PurgeOutcome& outcome)
     if (arguments.writer && !outcome.writer_known) {
         return fmt::format("the topic has no writer {}; {} lists them",
                            to_string(*arguments.writer),
-                           cited(shell_command("sudo durabilityctl writers", topic)));
+                           cited(ctl_command("writers", topic)));
     }
     if (arguments.instance && !outcome.keyed) return "the topic has no key, and so no instances";
     if (arguments.instance) {
         return fmt::format("nothing is kept of instance {}{}; {} lists the stored instances",
                            to_hex(*arguments.instance),
                            arguments.writer ? " by that writer" : "",
-                           cited(shell_command("sudo durabilityctl instances", topic)));
+                           cited(ctl_command("instances", topic)));
     }
     if (arguments.writer) return "nothing is kept of that writer";
     if (arguments.old_types) return "no stored type is followed by the samples of another";
@@ -104,7 +105,7 @@ Result<PurgeOutcome> purge_at_rest(const Arguments& arguments) {
         fmt::format("purge {}: the store in {} has no such topic on disk; {} lists them",
                     quote_if_needed(arguments.words.front()),
                     directory,
-                    cited("sudo durabilityctl topics --state-dir " + shell_word(directory))));
+                    cited(format_advice("{ctl} topics --state-dir {0}", shell_word(directory)))));
 }
 
 Result<PurgeOutcome> purge_by_daemon(const Arguments& arguments) {

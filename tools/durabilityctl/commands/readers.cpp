@@ -26,7 +26,7 @@ std::string nobody(const Arguments& arguments) {
     const std::string& topic = arguments.words.front();
     return fmt::format("No reader of {} matches a served topic; {} says why.\n",
                        quote_if_needed(topic),
-                       cited(shell_command("sudo durabilityctl explain", topic)));
+                       cited(ctl_command("explain", topic)));
 }
 
 std::string wide_readers(const std::vector<DomainStatus>& domains) {

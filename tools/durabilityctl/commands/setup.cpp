@@ -12,12 +12,12 @@
 
 #include "base/advice.hpp"
 #include "base/quoting.hpp"
+#include "base/strings.hpp"
 #include "base/text.hpp"
 #include "config/default_file.hpp"
 #include "config/keystore_access.hpp"
 #include "config/loader.hpp"
 #include "config/node_host.hpp"
-#include "config/quantity.hpp"
 #include "config/setup_plan.hpp"
 #include "control/client.hpp"
 
@@ -78,11 +78,10 @@ void remark_on_domains(const std::string& socket, const Config& config) {
         return print(other_domain_advice(
             reply ? reply->data.store_directory : config.store.directory, config.domains));
     }
-    print(
-        wrapped(format_advice(
-            "Note: The running daemon has --domain on its command line, which overrides the file. "
-            "'systemctl cat durabilityd' shows it.")) +
-        "\n");
+    std::string note =
+        "Note: The running daemon has --domain on its command line, which overrides the file.";
+    if (installation().has_unit) note += " 'systemctl cat durabilityd' shows it.";
+    print(wrapped(note) + "\n");
     print(other_domain_advice(reply->data.store_directory, domains_in(reply->data.domains)));
 }
 
@@ -92,7 +91,7 @@ bool is_answered_yes(std::string_view question, bool by_default) {
     flush();
     std::string answer;
     if (!std::getline(std::cin, answer)) return false;
-    answer = config::lower_case(answer);
+    answer = lower_case(answer);
     return answer.empty() ? by_default : answer == "y" || answer == "yes";
 }
 
@@ -211,7 +210,7 @@ Outcome offer_restart(const Arguments& arguments,
     } else if (is_outdated || is_service) {
         print(
             format_advice("The settings take effect after a restart of the daemon:\n"
-                          "  sudo systemctl restart durabilityd\n"));
+                          "  {restart}\n"));
     }
     return 0;
 }
@@ -243,10 +242,9 @@ Outcome run_setup(const Arguments& arguments) {
     const RosEnvironment environment = read_ros_environment();
     if (environment.empty()) {
         return fail(Errc::not_found,
-                    format_advice(
-                        "no ROS 2 variable is set, so nothing was changed; run this command in the "
-                        "shell that starts your nodes, or name the values: sudo ROS_DOMAIN_ID=7 "
-                        "durabilityctl setup"));
+                    format_advice("no ROS 2 variable is set, so nothing was changed; run this "
+                                  "command in the shell that starts your nodes, or name the "
+                                  "values: {env} ROS_DOMAIN_ID=7 {tools}durabilityctl setup"));
     }
     print(environment_text(environment));
     flush();

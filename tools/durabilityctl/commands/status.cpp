@@ -102,7 +102,7 @@ Outcome check_health(const Arguments& arguments, const ServiceStatus& status) {
     const std::string verdict =
         overview.concerns.empty()
             ? "Healthy."
-            : format_advice("Running, but needs attention: see 'sudo durabilityctl status'.");
+            : format_advice("Running, but needs attention: see '{ctl} status'.");
     if (!arguments.json) print(verdict + " " + overview.headline + "\n");
     return 0;
 }
@@ -112,8 +112,7 @@ Outcome check_health(const Arguments& arguments, const ServiceStatus& status) {
 Outcome run_status(const Arguments& arguments) {
     if (arguments.watch && !Terminal::is_there()) {
         return fail(Errc::invalid_argument,
-                    format_advice(
-                        "--watch needs a terminal; for scripts: sudo durabilityctl status --json"));
+                    format_advice("--watch needs a terminal; for scripts: {ctl} status --json"));
     }
     auto reply = ask_daemon<ServiceStatus>(arguments, the_status);
     if (!reply) return tl::unexpected(reply.error());

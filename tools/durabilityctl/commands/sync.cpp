@@ -4,6 +4,7 @@
 #include "durabilityctl/views/overview.hpp"
 
 #include "base/clock.hpp"
+#include "base/strings.hpp"
 #include "base/text.hpp"
 #include "control/client.hpp"
 #include "control/transfer_client.hpp"
@@ -11,7 +12,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 #include <thread>
 
@@ -101,9 +101,8 @@ Outcome run_sync(const Arguments& arguments) {
     std::size_t wanted = 0;
     if (!arguments.words.empty()) {
         const std::string& typed = arguments.words.front();
-        const auto [end, error] =
-            std::from_chars(typed.data(), typed.data() + typed.size(), wanted);
-        if (error != std::errc{} || end != typed.data() + typed.size() || wanted == 0)
+        wanted = parse_integer<std::size_t>(typed).value_or(0);
+        if (wanted == 0)
             return fail(Errc::invalid_argument,
                         fmt::format("COUNT is a number of other daemons from 1 on, not {}",
                                     quote_if_needed(typed)));

@@ -13,9 +13,8 @@ namespace durability::ctl {
 
 Outcome run_top(const Arguments& arguments) {
     if (!Terminal::is_there()) {
-        return fail(
-            Errc::invalid_argument,
-            format_advice("top needs a terminal; for scripts: sudo durabilityctl status --json"));
+        return fail(Errc::invalid_argument,
+                    format_advice("top needs a terminal; for scripts: {ctl} status --json"));
     }
     const control::Request request{control::Command::topics};
     // Before the screen is taken over: what is wrong is said where it stays.

@@ -74,8 +74,7 @@ Checked to_checked(const store::FileReport& report, const std::string& root) {
         case FileRole::set_aside:
             checked.bytes = report.bytes;
             checked.verdict = "set_aside";
-            checked.text = format_advice(
-                "damaged; quarantined and not served: run 'sudo durabilityctl repair'");
+            checked.text = format_advice("damaged; quarantined and not served: run {repair}");
             checked.damage = true;
             break;
         case FileRole::repaired:

@@ -53,7 +53,8 @@ Result<Prospect> ask_availability(const control::DaemonAddress& daemon,
     for (const DomainStatus& domain : domains) {
         for (const TopicStatus& group : domain.topics) {
             if (std::ranges::count(names, group.topic) == 0) continue;
-            const Availability found = is_confined ? group.confined_availability : group.availability;
+            const Availability found =
+                is_confined ? group.confined_availability : group.availability;
             if (found == Availability::served || result.availability == Availability::empty)
                 result.availability = found;
             if (found != Availability::served) continue;

@@ -76,9 +76,9 @@ std::string writers_text(const std::vector<DomainStatus>& domains) {
 std::string nobody_publishes(const Arguments& arguments) {
     if (arguments.words.empty()) return "No publisher of a latched topic is known.\n";
     return format_advice(
-        "Nothing is kept of {}; {} says why, and 'sudo durabilityctl topics' shows what is kept.\n",
+        "Nothing is kept of {0}; {1} says why, and '{ctl} topics' shows what is kept.\n",
         quote_if_needed(arguments.words.front()),
-        cited(shell_command("sudo durabilityctl explain", arguments.words.front())));
+        cited(ctl_command("explain", arguments.words.front())));
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "durabilityctl/formats/output.hpp"
 
+#include "base/calendar.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 
@@ -204,14 +205,9 @@ std::string local_time(std::int64_t wall_ns) {
     std::int64_t fraction = wall_ns % second;
     if (fraction < 0) fraction += second;
     const std::time_t whole = (wall_ns - fraction) / second;
-    std::tm parts{};
-    if ((utc ? ::gmtime_r(&whole, &parts) : ::localtime_r(&whole, &parts)) == nullptr)
-        return std::to_string(wall_ns);
-    char date[32];
-    char zone[8];
-    std::strftime(date, sizeof date, "%Y-%m-%d %H:%M:%S", &parts);
-    std::strftime(zone, sizeof zone, "%z", &parts);
-    return fmt::format("{}.{:03} {}", date, fraction / 1'000'000, zone);
+    const std::tm time = calendar_time(whole, utc ? Zone::utc : Zone::local);
+    return fmt::format(
+        "{}.{:03} {}", format_time(time, "%F %T"), fraction / 1'000'000, format_time(time, "%z"));
 }
 
 }  // namespace durability::ctl

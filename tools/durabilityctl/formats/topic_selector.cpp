@@ -1,6 +1,7 @@
 #include "durabilityctl/formats/topic_selector.hpp"
 
 #include "base/exact_pattern.hpp"
+#include "base/glob.hpp"
 #include "base/quoting.hpp"
 #include "base/sha256.hpp"
 #include "base/text.hpp"
@@ -11,8 +12,6 @@
 
 #include <cctype>
 #include <climits>
-
-#include <fnmatch.h>
 
 namespace durability::ctl {
 
@@ -51,7 +50,7 @@ std::optional<TopicSelector> TopicSelector::as_plain_dds(const std::string& oper
 }
 
 bool TopicSelector::matches(const std::string& topic) const {
-    return ::fnmatch(pattern_.c_str(), topic.c_str(), FNM_NOESCAPE) == 0;
+    return matches_pattern(pattern_, topic);
 }
 
 bool TopicSelector::names(const std::string& topic) const {
@@ -67,8 +66,7 @@ std::string TopicSelector::command(std::string_view verb) const {
     std::string topic = exact_name(pattern_).value_or(pattern_);
     // A DDS name with a leading slash could be taken for a ROS 2 topic.
     if (topic.starts_with('/')) topic = pattern_;
-    return shell_command(fmt::format("sudo durabilityctl {}", verb),
-                         ros_topic_of_dds(topic).value_or(topic));
+    return ctl_command(verb, ros_topic_of_dds(topic).value_or(topic));
 }
 
 std::string TopicSelector::yaml() const {
@@ -87,11 +85,11 @@ std::string TopicSelector::file_name() const {
             stem += c == '/' ? "." : fmt::format("%{:02x}", byte);
         }
     }
-    // replace_file() first writes NAME.tmp.
+    // The bound must stay, or a rule that is there would get a second file.
     if (stem.size() + std::string_view(".yaml.tmp").size() <= NAME_MAX) return stem + ".yaml";
     constexpr std::size_t readable_prefix = 64;
     const auto digest = sha256(Buffer(pattern_.begin(), pattern_.end()));
-    return fmt::format("{}-{:02x}.yaml", stem.substr(0, readable_prefix), fmt::join(digest, ""));
+    return fmt::format("{}-{}.yaml", stem.substr(0, readable_prefix), to_hex(digest));
 }
 
 }  // namespace durability::ctl

@@ -3,22 +3,15 @@
 #include "base/advice.hpp"
 #include "base/regular_file.hpp"
 #include "base/replace_file.hpp"
-#include "base/unique_fd.hpp"
 
 #include <fmt/format.h>
 
 #include <cerrno>
-#include <cstdio>
-#include <cstdlib>
 #include <filesystem>
-#include <string_view>
-#include <tuple>
 
-#include <fcntl.h>
 #include <linux/limits.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
-#include <unistd.h>
 
 namespace durability::ctl {
 namespace {
@@ -33,29 +26,17 @@ tl::unexpected<Error> cannot_write_config(const std::string& path, int reason) {
                         "; the container takes these settings from its environment at each start");
     }
     return fail(error.code,
-                error.text() + (needs_root ? format_advice("; run this command with sudo") : ""));
+                error.text() + (needs_root ? format_advice("; run this command {as_root}") : ""));
 }
 
-// False with errno set, as in the functions below.
-bool copy_permissions(const std::string& from, int to) {
-    struct stat original {};
-    if (::stat(from.c_str(), &original) != 0) return errno == ENOENT && ::fchmod(to, 0644) == 0;
-    if (::fchown(to, original.st_uid, original.st_gid) != 0) return false;
-    if (::fchmod(to, original.st_mode & ALLPERMS) != 0) return false;
-    constexpr const char* acl_name = "system.posix_acl_access";
+// The default for a file that does not exist.
+FileAccess access_of(const std::string& path) {
+    struct stat file {};
+    if (::stat(path.c_str(), &file) != 0) return {};
     std::string acl(XATTR_SIZE_MAX, '\0');
-    const ssize_t size = ::getxattr(from.c_str(), acl_name, acl.data(), acl.size());
-    return size <= 0 ||
-           ::fsetxattr(to, acl_name, acl.data(), static_cast<std::size_t>(size), 0) == 0;
-}
-
-bool write_and_sync(int file, std::string_view text) {
-    while (!text.empty()) {
-        const ssize_t written = ::write(file, text.data(), text.size());
-        if (written < 0 && errno != EINTR) return false;
-        if (written > 0) text.remove_prefix(static_cast<std::size_t>(written));
-    }
-    return ::fsync(file) == 0;
+    const ssize_t size = ::getxattr(path.c_str(), acl_attribute, acl.data(), acl.size());
+    acl.resize(size > 0 ? static_cast<std::size_t>(size) : 0);
+    return {file.st_mode & ALLPERMS, file.st_uid, file.st_gid, std::move(acl)};
 }
 
 }  // namespace
@@ -89,17 +70,9 @@ Status replace_config_file(const std::string& path,
     if (*current != before)
         return fail(Errc::io, path + " has changed meanwhile; run this command again");
 
-    std::string temporary = directory / ("." + target.filename().string() + ".XXXXXX");
-    const UniqueFd file(::mkostemp(temporary.data(), O_CLOEXEC));
-    if (!file) return cannot_write_config(path, errno);
-    if (!copy_permissions(target, file.get()) || !write_and_sync(file.get(), after) ||
-        ::rename(temporary.c_str(), target.c_str()) != 0) {
-        const int reason = errno;
-        ::unlink(temporary.c_str());
-        return cannot_write_config(path, reason);
-    }
-    const Status synced = sync_parent(target);
-    return synced && is_new ? sync_parent(directory) : synced;
+    if (const Status written = replace_file_durably(target, after, access_of(target)); !written)
+        return cannot_write_config(path, written.error().sys_errno);
+    return is_new ? sync_parent(directory) : Status{};
 }
 
 }  // namespace durability::ctl

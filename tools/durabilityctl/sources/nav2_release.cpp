@@ -3,8 +3,8 @@
 #include "durabilityctl/sources/ros_environment.hpp"
 
 #include "base/regular_file.hpp"
+#include "base/strings.hpp"
 #include "base/text.hpp"
-#include "config/quantity.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -43,7 +43,7 @@ std::optional<Nav2Version> map_server_version_in(const std::string& prefix) {
 
 LoaderChoice callers_map_loader() {
     using state::MapLoader;
-    const std::string release = config::lower_case(callers_variable("ROS_DISTRO"));
+    const std::string release = lower_case(callers_variable("ROS_DISTRO"));
     for (const std::string& prefix : callers_packages()) {
         const auto version = map_server_version_in(prefix);
         if (!version) continue;

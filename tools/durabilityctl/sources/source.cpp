@@ -31,7 +31,7 @@ std::string group_that_may_use(const std::string& socket) {
     if ((status.st_mode & S_IWGRP) == 0) return "";
     const ::group* group = ::getgrgid(status.st_gid);
     if (group == nullptr) return "";
-    return format_advice(", or join the group {0}: sudo usermod -aG {0} $USER, then log in again",
+    return format_advice(", or join the group {0}: {sudo}usermod -aG {0} $USER, then log in again",
                          group->gr_name);
 }
 
@@ -158,7 +158,7 @@ tl::unexpected<Error> with_advice(const Arguments& arguments, Error error) {
     }
     if (error.code == Errc::permission) {
         error.detail +=
-            format_advice("; run it with sudo") + group_that_may_use(socket_path(arguments));
+            format_advice("; run it {as_root}") + group_that_may_use(socket_path(arguments));
     }
     return tl::unexpected(std::move(error));
 }

@@ -67,9 +67,8 @@ TopicSources found_by_daemon(const Arguments& arguments, Histories histories) {
         };
         if (history.current.is_damaged) {
             found.is_damaged = true;
-            print_error(format_advice(
-                "the topic has damaged files, and may be incomplete; see 'sudo durabilityctl "
-                "repair'"));
+            print_error(
+                format_advice("the topic has damaged files, and may be incomplete; see {repair}"));
         }
         auto source = state::daemon_state({socket_path(arguments), history.domain}, fallback);
         found.domains.push_back({std::move(source), std::move(history)});
@@ -144,7 +143,7 @@ tl::unexpected<Error> no_such_topic(const Arguments& arguments) {
                             arguments.command,
                             quote_if_needed(typed),
                             near ? fmt::format("did you mean {}?", quote_if_needed(*near))
-                                 : format_advice("'sudo durabilityctl topics' lists them")));
+                                 : format_advice("'{ctl} topics' lists them")));
 }
 
 Result<TopicVersion> find_version(const TopicHistory& history, std::uint64_t number) {
@@ -184,8 +183,7 @@ Result<std::uint32_t> only_domain(std::span<const std::uint32_t> domains) {
 }
 
 std::string command_for(std::string_view command, const std::string& topic) {
-    return shell_command(fmt::format("sudo durabilityctl {}", command),
-                         ros_topic_of_dds(topic).value_or(topic));
+    return ctl_command(command, ros_topic_of_dds(topic).value_or(topic));
 }
 
 }  // namespace durability::ctl

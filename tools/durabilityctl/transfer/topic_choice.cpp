@@ -3,6 +3,7 @@
 #include "durabilityctl/sources/source.hpp"
 #include "durabilityctl/views/overview.hpp"
 
+#include "base/glob.hpp"
 #include "base/quoting.hpp"
 #include "base/text.hpp"
 #include "model/ros_names.hpp"
@@ -10,8 +11,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-
-#include <fnmatch.h>
 
 namespace durability::ctl {
 namespace {
@@ -30,7 +29,7 @@ bool mark_chosen(const std::string& operand,
     bool is_found = false;
     for (std::size_t i = 0; i < topics.size(); ++i) {
         const auto matches = [&](const std::string& form) {
-            return ::fnmatch(form.c_str(), topics[i].c_str(), FNM_NOESCAPE) == 0;
+            return matches_pattern(form, topics[i]);
         };
         if (std::ranges::none_of(forms, matches)) continue;
         chosen[i] = std::max(chosen[i], Chosen::by_default);

@@ -110,8 +110,8 @@ void add_unserved(const ReaderStatus& reader, std::vector<Concern>& concerns) {
 void add_network(const DomainStatus& domain, Overview& overview) {
     if (domain.participants == 0 && domain.hidden.empty()) {
         overview.notes.push_back(
-            format_advice("Idle: the daemon sees no node in domain {}. If one is running, 'sudo "
-                          "durabilityctl explain TOPIC' lists possible causes.",
+            format_advice("Idle: the daemon sees no node in domain {0}. If one is running, '{ctl} "
+                          "explain TOPIC' lists possible causes.",
                           domain.domain));
     }
     for (const DiscoveryServerStatus& server : domain.discovery_servers) {
@@ -226,8 +226,8 @@ std::string keep_suggestion(const std::string& topic, const std::string& type) {
 std::string advice_for(const TopicStatus& topic) {
     if (topic.cure.empty() && topic.availability == Availability::clock_unverified)
         return format_advice(
-            "if the clock is wrong, set it; 'sudo durabilityctl status --wide' shows whether it "
-            "is synchronized");
+            "if the clock is wrong, set it; '{ctl} status --wide' shows whether it is "
+            "synchronized");
     if (!is_released_by_keep(topic)) return topic.cure;
     const std::string command = keep_suggestion(topic.topic, topic.type);
     return command.empty() ? "" : fmt::format("run {} to serve it anyway", cited(command));
@@ -256,7 +256,7 @@ Concern restart_concern(const std::vector<std::string>& options) {
     return {"",
             fmt::format("The daemon needs a restart to apply a change of {}.",
                         printable(fmt::format("{}", fmt::join(options, ", ")), 1'000)),
-            format_advice("sudo systemctl restart durabilityd")};
+            format_advice("{restart}")};
 }
 
 bool has_store_in_memory(const ServiceStatus& status) {
@@ -283,7 +283,7 @@ Overview overview_of(const ServiceStatus& status) {
         overview.concerns.push_back(
             {"",
              "The last reload failed, and the previous configuration stays in effect.",
-             format_advice("'sudo durabilityctl reload' prints the error")});
+             format_advice("'{ctl} reload' prints the error")});
     }
     if (std::string line = safekeeping_line(status); !line.empty())
         overview.notes.push_back(std::move(line));

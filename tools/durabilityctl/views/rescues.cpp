@@ -235,8 +235,10 @@ std::string rescues_text(const std::vector<Rescue>& rescues) {
     for (std::size_t i = 0; i < std::min(most_nodes, rescues.size()); ++i)
         text += rescue_text(rescues[i]) + "\n";
     if (rescues.size() > most_nodes)
-        text += format_advice("And {}: see 'sudo durabilityctl writers'.\n\n",
-                              counted(rescues.size() - most_nodes, "more node"));
+        text += format_advice(
+            "And {0}: see '{ctl} writers'.\n"
+            "\n",
+            counted(rescues.size() - most_nodes, "more node"));
     return text;
 }
 

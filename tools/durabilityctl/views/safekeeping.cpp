@@ -22,10 +22,8 @@ std::string command_in_domain(const ServiceStatus& status,
                               const DomainStatus& domain,
                               const std::string& verb,
                               const std::string& topic) {
-    return shell_command(
-        fmt::format("{}{}",
-                    format_advice("sudo durabilityctl {}", verb),
-                    status.domains.size() > 1 ? fmt::format(" -d {}", domain.domain) : ""),
+    return ctl_command(
+        verb + (status.domains.size() > 1 ? fmt::format(" -d {}", domain.domain) : ""),
         ros_topic_of_dds(topic).value_or(topic));
 }
 
@@ -56,7 +54,7 @@ void add_backup_concerns(const ServiceStatus& status,
         concerns.push_back({"Fleet", printable(problem, 1'200), ""});
     if (backup.unsent.empty() || (backup.down_reason.empty() && !backup.is_overdue)) return;
     const std::string& first = backup.unsent.front();
-    Concern concern{people_name(first), "", format_advice("see 'sudo durability-fleet status'")};
+    Concern concern{people_name(first), "", format_advice("see '{fleet} status'")};
     if (backup.unsent.size() > 1)
         concern.about += fmt::format(" and {} more", backup.unsent.size() - 1);
     concern.text = backup.down_reason.empty()

@@ -194,10 +194,9 @@ std::string overview_text(const Overview& overview) {
     if (!overview.topics.empty()) text += "\n" + topics_text(overview.topics);
     text += withheld_text(overview.topics);
     if (std::ranges::any_of(overview.topics, &TopicLine::is_uncovered)) {
-        text +=
-            "\n" + wrapped(format_advice(
-                       "By default only descriptions are covered, such as maps. If another "
-                       "topic's old value is safe: sudo durabilityctl keep --after-crash TOPIC"));
+        text += "\n" + wrapped(format_advice(
+                           "By default only descriptions are covered, such as maps. If another "
+                           "topic's old value is safe: {ctl} keep --after-crash TOPIC"));
     }
     if (!overview.notes.empty()) text += "\n";
     for (const std::string& note : overview.notes)

@@ -2,11 +2,12 @@
 #pragma once
 
 #include "durabilityctl/views/overview.hpp"
+#include "host/bound_sockets.hpp"
 
 #include <cstdint>
 #include <set>
+#include <span>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace durability::ctl {
@@ -17,10 +18,10 @@ struct Surroundings {
 };
 [[nodiscard]] Surroundings look_around(std::string ros_domain_id);
 
-// Pure. `table`: /proc/net/udp. Every participant listens on the port that belongs to its domain
+// Pure. Every participant listens on the port that belongs to its domain
 // (RTPS 2.5, 9.6.2.3). `handed_out`: ip_local_port_range; any program may have got one of these
 // ports from the kernel, so they say nothing.
-[[nodiscard]] std::set<std::uint32_t> domains_in_use(std::string_view table,
+[[nodiscard]] std::set<std::uint32_t> domains_in_use(std::span<const net::BoundSocket> sockets,
                                                      const std::string& handed_out);
 // Pure. What stands out beside the domains that the daemon serves.
 [[nodiscard]] std::vector<Concern> concerns_of(const Surroundings& surroundings,

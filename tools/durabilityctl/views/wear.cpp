@@ -50,10 +50,9 @@ std::string rule_change(const TopicStatus& topic,
     const std::string file = std::filesystem::path(topic.rule).filename();
     if (file.empty() || file.starts_with("keep-") || file.starts_with("zz-ros2.yaml:"))
         return "run " + cited(TopicSelector::exactly(topic.topic).command("keep " + flags));
-    return format_advice(
-        "give it '{}' in or before the rule at {}, then run 'sudo durabilityctl reload'",
-        option,
-        printable(topic.rule, 4'096));
+    return format_advice("give it '{0}' in or before the rule at {1}, then run '{ctl} reload'",
+                         option,
+                         printable(topic.rule, 4'096));
 }
 
 std::string wear_cure(const TopicStatus& topic) {

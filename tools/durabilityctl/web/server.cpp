@@ -3,6 +3,7 @@
 #include "durabilityctl/web/site.hpp"
 
 #include "base/clock.hpp"
+#include "model/host_port.hpp"
 
 // Boost 1.74 needs it before Asio in C++20.
 #include <utility>
@@ -18,7 +19,6 @@
 #include <boost/beast/version.hpp>
 #include <fmt/format.h>
 
-#include <charconv>
 #include <chrono>
 #include <csignal>
 #include <cstdlib>
@@ -210,18 +210,8 @@ Error cannot_listen(const ListenAt& at, const boost::system::error_code& error) 
 }  // namespace
 
 Result<ListenAt> parse_listen(const std::string& text) {
-    ListenAt at;
-    const bool has_brackets = text.starts_with('[') && text.find(']') != std::string::npos;
-    const std::size_t end =
-        has_brackets ? text.find(']') + 1 : std::min(text.find(':'), text.size());
-    at.address = has_brackets ? text.substr(1, end - 2) : text.substr(0, end);
-    bool is_right = true;
-    if (end < text.size()) {
-        const char* const last = text.data() + text.size();
-        const auto [stopped, error] = std::from_chars(text.data() + end + 1, last, at.port);
-        is_right = text[end] == ':' && error == std::errc{} && stopped == last;
-    }
-    if (is_right && endpoint_of(at)) return at;
+    if (const auto parsed = parse_host_port(text, 0); parsed && parsed->address)
+        return ListenAt{parsed->host, parsed->port.value_or(ListenAt{}.port)};
     return fail(
         Errc::invalid_argument,
         fmt::format("--listen {}: expected an address of this machine, and a port if wanted: "

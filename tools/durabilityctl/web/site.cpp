@@ -5,7 +5,7 @@
 #include "durabilityctl/web/token.hpp"
 #include "state/store_sources.hpp"
 
-#include "config/quantity.hpp"
+#include "base/strings.hpp"
 
 #include <fmt/format.h>
 
@@ -34,7 +34,7 @@ std::string_view name_of(std::string_view host) {
 
 bool names_this_machine(std::string_view host) {
     // Host names ignore case, and a fully qualified one may end with a dot.
-    std::string name = config::lower_case(name_of(host));
+    std::string name = lower_case(name_of(host));
     if (name.ends_with('.')) name.pop_back();
     const bool is_number = name.find_first_not_of("0123456789.") == std::string_view::npos;
     return name == "localhost" || name == "[::1]" || (is_number && name.starts_with("127."));

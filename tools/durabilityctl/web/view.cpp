@@ -5,13 +5,13 @@
 #include "durabilityctl/views/wear.hpp"
 #include "durabilityctl/web/json.hpp"
 
+#include "base/strings.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <deque>
 
 namespace durability::ctl {
@@ -199,20 +199,16 @@ std::string path_of(const TopicId& id) {
 }
 
 std::optional<TopicId> parse_topic_path(std::string_view path) {
-    TopicId id;
-    const auto* const end = path.data() + path.size();
-    const auto domain = std::from_chars(path.data(), end, id.domain);
-    if (domain.ec != std::errc{} || domain.ptr == end || *domain.ptr != '/') return std::nullopt;
-    for (const char* at = domain.ptr + 1; at != end; ++at) {
-        unsigned octet = 0;
-        if (*at != '%') {
-            id.topic += *at;
-        } else if (end - at > 2 && std::from_chars(at + 1, at + 3, octet, 16).ptr == at + 3) {
-            id.topic += static_cast<char>(octet);
-            at += 2;
-        } else {
-            return std::nullopt;
-        }
+    const std::size_t slash = path.find('/');
+    const auto domain = parse_integer<std::uint32_t>(path.substr(0, slash));
+    if (!domain || slash == path.npos) return std::nullopt;
+    const auto parts = split(path.substr(slash + 1), "%");
+    TopicId id{.domain = *domain, .topic = std::string(parts.front())};
+    for (const std::string_view part : std::span(parts).subspan(1)) {
+        const auto octet = parse_integer<std::uint8_t>(part.substr(0, 2), 16);
+        if (!octet || part.size() < 2) return std::nullopt;
+        id.topic += static_cast<char>(*octet);
+        id.topic += part.substr(2);
     }
     return id;
 }

@@ -13,6 +13,7 @@
 #include "base/clock.hpp"
 #include "base/quoting.hpp"
 #include "base/regular_file.hpp"
+#include "base/strings.hpp"
 #include "base/text.hpp"
 #include "config/service_access.hpp"
 #include "model/host_port.hpp"
@@ -22,23 +23,17 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <iterator>
-#include <sstream>
 #include <thread>
 
 namespace durability::fleet {
 namespace {
 
-std::vector<std::string> split_list(std::string text) {
-    std::ranges::replace(text, ',', ' ');
-    std::istringstream words(text);
-    return {std::istream_iterator<std::string>(words), {}};
-}
+constexpr std::string_view list_separators = ", \t\n";
 
 Result<std::vector<ServerAddress>> server_addresses(const Arguments& arguments) {
     std::vector<ServerAddress> servers;
     for (const std::string& text :
-         split_list(fmt::format("{}", fmt::join(arguments.operands, ",")))) {
+         split_list(fmt::format("{}", fmt::join(arguments.operands, ",")), list_separators)) {
         const auto server = parse_ipv4_host_port(text);
         if (!server)
             return fail(
@@ -54,8 +49,9 @@ Result<std::vector<ServerAddress>> server_addresses(const Arguments& arguments) 
 
 Result<MemberTemplates> new_templates(const Arguments& arguments,
                                       const std::vector<ServerAddress>& servers) {
-    const auto site_topics = split_list(arguments.value("site-topics", "/site_map"));
-    const auto robot_topics = split_list(arguments.value("robot-topics", "/map"));
+    const auto site_topics =
+        split_list(arguments.value("site-topics", "/site_map"), list_separators);
+    const auto robot_topics = split_list(arguments.value("robot-topics", "/map"), list_separators);
     MemberTemplates templates{settings_template(servers, site_topics, {}),
                               settings_template(servers, robot_topics, site_topics)};
     const auto checked =
@@ -71,11 +67,12 @@ MemberTemplates updated_templates(MemberTemplates known,
                                   const std::vector<ServerAddress>& servers,
                                   const MemberTemplates& fresh) {
     if (arguments.has("site-topics")) {
-        const auto topics = split_list(arguments.value("site-topics"));
+        const auto topics = split_list(arguments.value("site-topics"), list_separators);
         known = {with_list(known.site, "send", topics), with_list(known.robot, "receive", topics)};
     }
     if (arguments.has("robot-topics"))
-        known.robot = with_list(known.robot, "send", split_list(arguments.value("robot-topics")));
+        known.robot = with_list(
+            known.robot, "send", split_list(arguments.value("robot-topics"), list_separators));
     std::vector<std::string> addresses(servers.size());
     std::ranges::transform(servers, addresses.begin(), &ServerAddress::text);
     for (const auto& [text, name] :
@@ -124,10 +121,11 @@ Status install_server_files(const Identity& authority,
     Status done = make_system_folder(server_folder, {0755});
     if (done)
         done = make_system_folder(server_store_folder, {0750, account.user, account.primary_group});
-    if (done) done = write_system_file(server_ca_file, authority.certificate, {});
+    if (done) done = replace_file_durably(server_ca_file, authority.certificate, {});
     if (done)
-        done = write_system_file(server_key_file, identity->key, secret_for_service(server_user));
-    if (done) done = write_system_file(server_certificate_file, identity->certificate, {});
+        done =
+            replace_file_durably(server_key_file, identity->key, secret_for_service(server_user));
+    if (done) done = replace_file_durably(server_certificate_file, identity->certificate, {});
     return done;
 }
 
@@ -190,13 +188,13 @@ Status write_bundles(const AuthorityFolder& folder,
     for (const std::string& name : names) {
         const auto bundle = make_bundle(authority, templates, revocations.current(name));
         if (!bundle) return tl::unexpected(bundle.error());
-        if (auto written = write_system_file("./" + name + ".bundle", *bundle, secret_for_caller());
+        if (auto written =
+                replace_file_durably("./" + name + ".bundle", *bundle, secret_for_caller());
             !written)
             return written;
-        print(
-            format_advice("Wrote {0}.bundle, which holds a private key. On {0}: sudo "
-                          "durability-fleet join {0}.bundle\n",
-                          name));
+        print(format_advice(
+            "Wrote {0}.bundle, which holds a private key. On {0}: {fleet} join {0}.bundle\n",
+            name));
     }
     return {};
 }
@@ -227,11 +225,11 @@ Result<std::string> with_known_members(const AuthorityFolder& folder,
 
 void print_rebuilt(const std::string& server_config) {
     const std::size_t robots = users_of(server_config).size() - 1;
-    print(format_advice(
-        "Rebuilt the server from {}, with {}. 'sudo durability-fleet enroll NAME' admits any "
-        "other with its present bundle.\n",
-        authority_folder,
-        counted(robots, "robot")));
+    print(
+        format_advice("Rebuilt the server from {0}, with {1}. '{fleet} enroll NAME' admits any "
+                      "other with its present bundle.\n",
+                      authority_folder,
+                      counted(robots, "robot")));
 }
 
 void note_earlier_bundles(const std::vector<Subject>& users,
@@ -242,7 +240,7 @@ void note_earlier_bundles(const std::vector<Subject>& users,
             print(fmt::format(
                 "The previous bundle of {} stays valid. If it is lost, run {} and enroll again.\n",
                 user.name,
-                cited(shell_command("sudo durability-fleet revoke", user.name))));
+                cited(fleet_command("revoke", user.name))));
     }
 }
 

@@ -125,7 +125,7 @@ Status FirstExchange::await() {
     }
     if (!has_link_started())
         return fail(Errc::unavailable,
-                    format_advice("the link has not reported; see 'sudo durabilityctl status'"));
+                    format_advice("the link has not reported; see '{ctl} status'"));
     print_restored();
     print_differences();
     for (const std::string& problem : head_.report.problems)
@@ -140,8 +140,8 @@ void FirstExchange::print_restored() const {
     const bool is_new = ledger_.incarnation != former_.incarnation;
     if (is_new && !ledger_.leftovers.name.empty())
         print(
-            format_advice("This computer was {}. Its topics from then are no longer served; "
-                          "'sudo durabilityctl history TOPIC' lists them as versions.\n",
+            format_advice("This computer was {0}. Its topics from then are no longer served; "
+                          "'{ctl} history TOPIC' lists them as versions.\n",
                           printable(ledger_.leftovers.name)));
     if (backup_.topics.empty())
         print(fmt::format("The server has no backup of {} yet.\n", policy.name));
@@ -180,8 +180,8 @@ void FirstExchange::print_differences() const {
         text += fmt::format(", but the backup is of domain {}", backup_.domain.value_or(0));
     const std::string wanted = ctl::callers_variable("ROS_DOMAIN_ID");
     if (!wanted.empty() && wanted != std::to_string(feed->domain))
-        text += format_advice(", but ROS_DOMAIN_ID is {} here: run 'sudo durabilityctl setup'",
-                              printable(wanted));
+        text +=
+            format_advice(", but ROS_DOMAIN_ID is {0} here: run '{ctl} setup'", printable(wanted));
     print(text + ".\n");
 }
 

@@ -4,6 +4,7 @@
 #include "fleet/local/socket_daemon.hpp"
 #include "fleet/protocol/json.hpp"
 
+#include "base/calendar.hpp"
 #include "base/quoting.hpp"
 #include "base/text.hpp"
 #include "model/ros_names.hpp"
@@ -54,10 +55,7 @@ tl::unexpected<Error> no_such_topic(const StatesByTopic& topics,
 
 std::string published_text(const Provenance& provenance) {
     const auto seconds = static_cast<std::time_t>(provenance.published);
-    std::tm time{};
-    std::array<char, 32> text{};
-    if (seconds == 0 || ::localtime_r(&seconds, &time) == nullptr) return "-";
-    return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%d %H:%M:%S", &time)};
+    return seconds <= 0 ? "-" : format_time(calendar_time(seconds, Zone::local), "%F %T");
 }
 
 bool repeats_current(const Entry& state, const std::vector<Entry>& states) {
@@ -143,7 +141,7 @@ Result<RollbackRequest> rollback_request(const Arguments& arguments, const Setti
         fmt::format("only its owner changes a topic, and this computer is {}; on {}, run {}",
                     settings.policy.name,
                     words.front(),
-                    cited(shell_command("sudo durability-fleet rollback", request.topic) +
+                    cited(fleet_command("rollback", request.topic) +
                           (request.number ? ' ' + shell_word(*request.number) : ""))));
 }
 

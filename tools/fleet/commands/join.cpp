@@ -53,9 +53,10 @@ Result<TlsFiles> files_of_bundle(const Settings& settings,
 }
 
 Status install_credentials(const Credentials& credentials, const TlsFiles& files) {
-    Status done = write_system_file(files.ca, credentials.ca, {});
-    if (done) done = write_system_file(files.key, credentials.key, secret_for_service(link_user));
-    if (done) done = write_system_file(files.certificate, credentials.certificate, {});
+    Status done = replace_file_durably(files.ca, credentials.ca, {});
+    if (done)
+        done = replace_file_durably(files.key, credentials.key, secret_for_service(link_user));
+    if (done) done = replace_file_durably(files.certificate, credentials.certificate, {});
     return done;
 }
 
@@ -121,7 +122,7 @@ Status start_link(const Arguments& arguments, const Settings& settings) {
     if (exchanged && *restarted) exchanged = exchange.await();
     if (exchanged) return {};
     if (settings.policy.name == site_name && exchanged.error().code == Errc::not_found)
-        print(format_advice("Next: sudo durability-fleet setup\n"));
+        print(format_advice("Next: {fleet} setup\n"));
     else
         warn("warning: nothing is known to be restored yet: " + exchanged.error().text());
     return {};
@@ -146,9 +147,9 @@ Status join_fleet(const Arguments& arguments) {
 
     const auto present = load_settings(path);
     Status done = install_credentials(bundle->credentials, *files);
-    if (done && !*keeps_settings) done = write_system_file(path, bundle->settings, {});
+    if (done && !*keeps_settings) done = replace_file_durably(path, bundle->settings, {});
     if (!done && done.error().code == Errc::permission)
-        done.error().detail = format_advice("run this with sudo: ") + done.error().detail;
+        done.error().detail = format_advice("run this {as_root}: ") + done.error().detail;
     if (!done) return done;
     print(fmt::format("This computer is {}. {} {}.\n",
                       settings->policy.name,

@@ -72,8 +72,8 @@ Status forget_topics(const Arguments& arguments,
                                                    counted(stored->head.versions.size(), "version"))
                                      : "all topics";
         const std::string loss = format_advice(
-            "This deletes the only backup of {0}: {1}.\n'sudo durability-fleet export {0} FILE' "
-            "saves its topics first.",
+            "This deletes the only backup of {0}: {1}.\n"
+            "'{fleet} export {0} FILE' saves its topics first.",
             name,
             held);
         if (auto confirmed = confirm_loss(arguments, loss); !confirmed) return confirmed;

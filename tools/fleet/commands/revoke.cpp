@@ -7,6 +7,7 @@
 #include "fleet/provisioning/login_probe.hpp"
 #include "fleet/provisioning/system.hpp"
 
+#include "base/advice.hpp"
 #include "base/clock.hpp"
 #include "base/quoting.hpp"
 
@@ -32,10 +33,10 @@ struct ServerAnswer {
 
 // `names` are sorted, so one that looks like an option comes first.
 std::string command_for(std::string_view command, const MemberNames& names) {
-    return cited(fmt::format("sudo durability-fleet {} {}{}",
-                             command,
-                             names.begin()->starts_with('-') ? "-- " : "",
-                             fmt::join(names, " ")));
+    return cited(format_advice("{fleet} {0} {1}{2}",
+                               command,
+                               names.begin()->starts_with('-') ? "-- " : "",
+                               fmt::join(names, " ")));
 }
 
 // A mistyped name must not look like a success.

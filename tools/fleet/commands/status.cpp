@@ -105,7 +105,7 @@ Result<std::vector<MemberRow>> read_rows(Stream& stream, std::vector<std::string
         if (*is_disputed) {
             row.problems.emplace_back(format_advice(
                 "NameInUse: a second computer, or a card from an older image, has this name and "
-                "sends nothing; give it its own name, or run 'sudo durability-fleet adopt' on it"));
+                "sends nothing; give it its own name, or run '{fleet} adopt' on it"));
         }
         row.head = *std::move(head);
     }
@@ -125,9 +125,8 @@ void mark_revoked(MemberRow& row, std::int64_t revoked_at) {
     row.outdated.clear();
     row.problems.clear();
     if (!row.is_silent && row.last_heard > revoked_at + seconds_to_reload)
-        row.problems.push_back(
-            "RevocationIncomplete: was heard after it was revoked; run " +
-            cited(shell_command("sudo durability-fleet revoke --check", row.name)));
+        row.problems.push_back("RevocationIncomplete: was heard after it was revoked; run " +
+                               cited(fleet_command("revoke --check", row.name)));
 }
 
 void apply_roster(std::vector<MemberRow>& rows, const Roster& roster) {
@@ -144,9 +143,9 @@ void apply_roster(std::vector<MemberRow>& rows, const Roster& roster) {
     }
     for (const std::string& name : roster.readmitted)
         row_of(rows, name)
-            .problems.emplace_back(format_advice(
-                "RevocationIncomplete: the server's configuration admits a revoked bundle; 'sudo "
-                "durability-fleet enroll site' corrects that"));
+            .problems.emplace_back(
+                format_advice("RevocationIncomplete: the server's configuration admits a revoked "
+                              "bundle; '{fleet} enroll site' corrects that"));
 }
 
 // Without a roster, the heads are still worth showing.
@@ -239,7 +238,7 @@ std::string notes_of(const MemberRow& row) {
     else if (row.is_silent && row.last_heard != 0)
         notes += fmt::format("{}: is off, or its link is down\n", row.name);
     if (row.head && !row.head->versions.empty())
-        notes += format_advice("{0}: has {1}; see 'sudo durability-fleet history {0}'\n",
+        notes += format_advice("{0}: has {1}; see '{fleet} history {0}'\n",
                                row.name,
                                counted(row.head->versions.size(), "earlier version"));
     for (const std::string& problem : row.problems)

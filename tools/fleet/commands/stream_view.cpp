@@ -6,12 +6,12 @@
 
 #include "base/advice.hpp"
 #include "base/clock.hpp"
+#include "base/strings.hpp"
 #include "base/text.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <iterator>
 
 namespace durability::fleet {
@@ -66,16 +66,14 @@ Status check_may_read(const Settings& settings, const std::string& name, std::st
 }
 
 Result<Entry> find_version(const Head& head, const std::string& name, const std::string& number) {
-    std::uint64_t wanted = 0;
-    const auto [end, error] = std::from_chars(number.data(), number.data() + number.size(), wanted);
-    const std::string hint =
-        format_advice("'sudo durability-fleet history {}' lists the versions", name);
-    if (error != std::errc{} || end != number.data() + number.size())
+    const auto wanted = parse_integer<std::uint64_t>(number);
+    const std::string hint = format_advice("'{fleet} history {0}' lists the versions", name);
+    if (!wanted)
         return fail(Errc::invalid_argument,
                     fmt::format("'{}' is not a version's number; {}", printable(number), hint));
-    const auto found = std::ranges::find(head.versions, wanted, &Entry::number);
+    const auto found = std::ranges::find(head.versions, *wanted, &Entry::number);
     if (found != head.versions.end()) return *found;
-    return fail(Errc::not_found, fmt::format("{} has no version {}; {}", name, wanted, hint));
+    return fail(Errc::not_found, fmt::format("{} has no version {}; {}", name, *wanted, hint));
 }
 
 Result<Buffer> fetch_state(Stream& stream, const std::string& name, const Entry& entry) {

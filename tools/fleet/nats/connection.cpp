@@ -8,8 +8,8 @@
 #include "base/advice.hpp"
 #include "base/clock.hpp"
 #include "base/quoting.hpp"
+#include "base/strings.hpp"
 #include "base/text.hpp"
-#include "config/quantity.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -44,7 +44,7 @@ std::string last_error(natsStatus status) {
 }
 
 std::string advice_for(const std::string& error, const Settings& settings) {
-    const std::string text = config::lower_case(error);
+    const std::string text = lower_case(error);
     const auto has = [&text](std::string_view part) { return text.find(part) != text.npos; };
     // libnats tries TLS by itself, without a certificate, if the server demands it.
     if (!settings.tls)
@@ -69,12 +69,11 @@ std::string advice_for(const std::string& error, const Settings& settings) {
             "; the certificate of CN={} is revoked, or is not enrolled on this server; {} at the "
             "site makes a new bundle",
             settings.policy.name,
-            cited(shell_command("sudo durability-fleet enroll", settings.policy.name)));
+            cited(fleet_command("enroll", settings.policy.name)));
     if (has("secure connection not available")) return "; set up TLS on the server";
     // A server that refuses the certificate just closes the connection.
     if (!check_member_dates(settings))
-        return format_advice(
-            "; a certificate is expired or not yet valid; see 'sudo durability-fleet check'");
+        return format_advice("; a certificate is expired or not yet valid; see '{fleet} check'");
     if (has("ssl") || has("connection closed") || has("pong"))
         return "; the server's log tells whether it refused tls.certificate";
     return {};

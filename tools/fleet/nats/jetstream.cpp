@@ -4,13 +4,14 @@
 #include "fleet/protocol/json.hpp"
 
 #include "base/advice.hpp"
+#include "base/calendar.hpp"
 #include "base/clock.hpp"
+#include "base/strings.hpp"
 #include "base/text.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <ctime>
 
 namespace durability::fleet {
@@ -33,22 +34,13 @@ enum ApiError : std::uint64_t {
     write_in_flight = 10'164
 };
 
-std::optional<std::uint64_t> number_in(std::string_view text) {
-    std::uint64_t number = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-    return number;
-}
-
 // "2026-12-25T21:48:31.5Z", always in UTC; servers before 2.10 put a blank for the T.
 WallTime time_in(std::string text) {
     constexpr int latest_year = 2'200;
     std::ranges::replace(text, 'T', ' ');
-    std::tm time{};
-    if (::strptime(text.c_str(), "%Y-%m-%d %H:%M:%S", &time) == nullptr || time.tm_year < 70 ||
-        time.tm_year > latest_year - 1'900)
-        return {};
-    return WallTime(std::chrono::seconds{::timegm(&time)});
+    auto time = parse_time(text.substr(0, std::string_view("2026-12-25 21:48:31").size()), "%F %T");
+    if (!time || time->tm_year < 70 || time->tm_year > latest_year - 1'900) return {};
+    return WallTime(std::chrono::seconds{::timegm(&*time)});
 }
 
 // A part needs no signature, because its head or pin list has its SHA-256.
@@ -75,9 +67,9 @@ Result<Json> answer_in(const Result<Connection::Reply>& reply) {
             return fail(Errc::in_use, text);
         case stream_not_found:
             return fail(Errc::not_found,
-                        format_advice("the server has no stream {}; run 'sudo durability-fleet "
-                                      "setup' at the site, unless the server's log says that it "
-                                      "could not load the stream: then raise its max_file_store",
+                        format_advice("the server has no stream {0}; run '{fleet} setup' at the "
+                                      "site, unless the server's log says that it could not load "
+                                      "the stream: then raise its max_file_store",
                                       stream_name));
         case account_resources_exceeded:
         case insufficient_resources:
@@ -140,8 +132,8 @@ Result<Connection::Reply> JetStream::request(const std::string& subject,
     if (!reply && is_server_alive_) {
         return fail(
             Errc::unavailable,
-            format_advice("{}: the stream {} does not answer; JetStream is off, a cluster has no "
-                          "leader, or the site has yet to run 'sudo durability-fleet setup'",
+            format_advice("{0}: the stream {1} does not answer; JetStream is off, a cluster has no "
+                          "leader, or the site has yet to run '{fleet} setup'",
                           connection_->server().text(),
                           stream_name));
     }
@@ -178,7 +170,7 @@ Result<std::optional<Stream::Message>> JetStream::read(const std::string& subjec
     auto reply = request(fmt::format("$JS.API.DIRECT.GET.{}.{}", stream_name, subject), {});
     if (!reply) return tl::unexpected(reply.error());
     Connection::Headers& headers = reply->headers;
-    const auto sequence = number_in(headers["Nats-Sequence"]);
+    const auto sequence = parse_integer<std::uint64_t>(headers["Nats-Sequence"]);
     if (!sequence && headers["Status"] == "404") return std::optional<Message>();
     if (!sequence) {
         return fail(Errc::unavailable,
@@ -217,7 +209,8 @@ Result<std::optional<std::uint64_t>> JetStream::sequence_of(const std::string& s
     const Error& error = written.error();
     if (error.code != Errc::in_use && error.code != Errc::resource_limit)
         return tl::unexpected(error);
-    return number_in(std::string_view(error.detail).substr(error.detail.rfind(' ') + 1));
+    return parse_integer<std::uint64_t>(
+        std::string_view(error.detail).substr(error.detail.rfind(' ') + 1));
 }
 
 Result<std::optional<JetStream::Info>> JetStream::info() {

@@ -2,6 +2,7 @@
 
 #include "fleet/pki/pem.hpp"
 
+#include "base/calendar.hpp"
 #include "base/quoting.hpp"
 
 #include <fmt/format.h>
@@ -16,8 +17,7 @@ namespace {
 std::string date_of(const ASN1_TIME* time) {
     std::tm fields{};
     if (ASN1_TIME_to_tm(time, &fields) != 1) return "an unreadable date";
-    std::array<char, 40> text{};
-    return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%d %H:%M UTC", &fields)};
+    return format_time(fields, "%F %R UTC");
 }
 
 Status check_dates(const Certificate& certificate,
@@ -65,8 +65,7 @@ Status check_member_dates(const Settings& settings) {
     if (auto valid = check_authority_dates(settings.tls->ca); !valid) return valid;
     return check_chain_dates(
         settings.tls->certificate,
-        cited(shell_command("sudo durability-fleet enroll", settings.policy.name)) +
-            " at the site makes a new bundle");
+        cited(fleet_command("enroll", settings.policy.name)) + " at the site makes a new bundle");
 }
 
 }  // namespace durability::fleet

@@ -2,9 +2,9 @@
 
 #include "fleet/protocol/head.hpp"
 
-#include <fmt/format.h>
+#include "base/strings.hpp"
 
-#include <charconv>
+#include <fmt/format.h>
 
 namespace durability::fleet {
 
@@ -22,7 +22,7 @@ std::optional<Subject> parse_subject(std::string_view text) {
     Subject subject{std::string(rest.substr(0, end))};
     if (end != rest.npos) {
         const std::string_view digits = rest.substr(end + generation_key.size());
-        std::from_chars(digits.data(), digits.data() + digits.size(), subject.generation);
+        subject.generation = parse_integer<std::int64_t>(digits).value_or(-1);
     }
     if (subject.generation < 0 || subject.generation > largest_generation ||
         !is_member_name(subject.name) || subject.text() != text)

@@ -69,7 +69,7 @@ Result<Daemon::State> LocalStore::get(const std::string& topic) {
 Result<Daemon::State> LocalStore::get_pin(const FeedPin& pin) {
     auto state = daemon_.get_version(pin.topic, pin.number);
     if (auto same = refresh(); !same) return tl::unexpected(same.error());
-    if (pins() == nullptr || std::ranges::count(pins()->pinned, pin) == 0)
+    if (std::ranges::count(pins().pinned, pin) == 0)
         return fail(Errc::not_found, "it is no longer pinned");
     return state;
 }

@@ -49,7 +49,7 @@ class LocalStore {
     [[nodiscard]] bool is_reliable(const std::string& topic) const;
 
     // Null if the daemon does not list its pins.
-    [[nodiscard]] const FeedPins* pins() const { return feed_.pins ? &*feed_.pins : nullptr; }
+    [[nodiscard]] const FeedPins& pins() const { return feed_.pins; }
 
     Result<Daemon::State> get(const std::string& topic);
     // Fails unless the version is still that pin afterwards. `pin` must not refer into pins().

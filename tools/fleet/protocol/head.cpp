@@ -14,8 +14,8 @@
 namespace durability::fleet {
 namespace {
 
-// "version" is the oldest format whose readers can use the head, so that robots need not upgrade
-// together. Format 2 adds provenance and version numbers. Its list "former" has the newest version
+// "version" is the oldest format whose readers can use the head.
+// Format 2 adds provenance and version numbers. Its list "former" has the newest version
 // of each topic, which is all that format 1 knows, and "older" has the rest.
 constexpr std::uint64_t head_version = 1;
 constexpr std::uint64_t head_format = 2;
@@ -24,7 +24,7 @@ constexpr std::size_t id_digits = 16;
 constexpr std::uint64_t largest_number = std::uint64_t{1} << 53U;
 
 bool is_hex(std::string_view text, std::size_t digits) {
-    return text.size() == digits && text.find_first_not_of("0123456789abcdef") == text.npos;
+    return text.size() == digits && is_lower_hex(text);
 }
 
 bool has_each_topic_once(const std::vector<Entry>& entries) {

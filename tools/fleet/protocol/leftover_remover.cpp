@@ -22,7 +22,7 @@ Leftovers find_leftovers(const Ledger& former, const Feed& feed, const Policy& p
                                                   own->second.phase != OwnTopic::Phase::synced ||
                                                   own->second.revision != local.revision;
     }
-    const FeedPins pins = feed.pins.value_or(FeedPins{});
+    const FeedPins& pins = feed.pins;
     for (const FeedPin& pin : pins.pinned)
         leftovers.pins.insert(pin.id);
     return leftovers;
@@ -59,11 +59,10 @@ Due LeftoverRemover::step(MonoTime now) {
 // A pin is the present member's if the server has it under this name, or if an operator unpins
 // and pins it again.
 void LeftoverRemover::release_pins() {
-    const FeedPins* const pins = context_.store.pins();
-    if (pins == nullptr) return;
+    const FeedPins& pins = context_.store.pins();
     std::erase_if(context_.ledger.leftovers.pins, [&](const std::string& id) {
         const auto has_id = [&id](const Pin& pin) { return pin.has_id(id); };
-        return std::ranges::count(pins->unpinned, id) > 0 ||
+        return std::ranges::count(pins.unpinned, id) > 0 ||
                (record_.is_known() && std::ranges::any_of(record_.list().pins, has_id));
     });
 }

@@ -65,8 +65,8 @@ Status Ownership::read_head(MonoTime now) {
         }
         leave_notice(*head, now);
         give_way("NameInUse",
-                 format_advice("another computer sends as {}; give each its own name, or stop the "
-                               "other one and run 'sudo durability-fleet adopt' here",
+                 format_advice("another computer sends as {0}; give each its own name, or stop the "
+                               "other one and run '{fleet} adopt' here",
                                context_.policy.name),
                  now);
         return {};
@@ -77,9 +77,8 @@ Status Ownership::read_head(MonoTime now) {
         accept({}, Authorship::own_older);
         return {};
     }
-    const std::string fix =
-        format_advice("; to start afresh, run 'sudo durability-fleet forget {}' at the site",
-                      context_.policy.name);
+    const std::string fix = format_advice("; to start afresh, run '{fleet} forget {0}' at the site",
+                                          context_.policy.name);
     give_way("HeadUnreadable", head.error().text() + (code == Errc::corrupt ? fix : ""), now);
     return {};
 }

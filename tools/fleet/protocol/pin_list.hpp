@@ -1,5 +1,5 @@
-// A member's pins in the stream. They have a message of their own beside the head, because a link
-// older than 0.9.0 rewrites the head without what it does not know. Values and their JSON; no I/O.
+// A member's pins in the stream, in a message of their own beside the head. Values and their JSON;
+// no I/O.
 #pragma once
 
 #include "fleet/protocol/head.hpp"

@@ -58,9 +58,7 @@ Status PinRecord::read(MonoTime now) {
     is_read_ = list.has_value();
     if (!list) {
         const std::string fix = format_advice(
-            "; to start afresh, run 'sudo durability-fleet forget {} --former --pinned' at the "
-            "site",
-            name);
+            "; to start afresh, run '{fleet} forget {0} --former --pinned' at the site", name);
         context_.problems.raise(
             "PinsUnreadable",
             {},

@@ -1,6 +1,5 @@
 // The member's PinList in the stream: the only code of a link that reads and writes it. It also
-// empties the list's spent places, and checks that the pins' parts are there. The list is a message
-// beside the head, which older links leave alone.
+// empties the list's spent places, and checks that the pins' parts are there.
 #pragma once
 
 #include "fleet/protocol/ownership.hpp"
@@ -22,9 +21,7 @@ class PinRecord {
     void read_again();
 
     // The pins of both the stream and the store are known. That is enough to restore.
-    [[nodiscard]] bool is_known() const {
-        return is_read_ && ownership_.has_head() && context_.store.pins() != nullptr;
-    }
+    [[nodiscard]] bool is_known() const { return is_read_ && ownership_.has_head(); }
     [[nodiscard]] bool may_write(MonoTime now) const {
         return is_known() && ownership_.is_owner() && now >= write_due_;
     }

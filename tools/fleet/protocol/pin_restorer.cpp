@@ -9,9 +9,8 @@
 namespace durability::fleet {
 
 bool PinRestorer::is_wanted(const Pin& pin) const {
-    const FeedPins* const store = context_.store.pins();
-    if (store == nullptr || !context_.policy.sends(pin.entry.topic)) return false;
-    const LocalPin local = find_local(pin, *store);
+    if (!context_.policy.sends(pin.entry.topic)) return false;
+    const LocalPin local = find_local(pin, context_.store.pins());
     return local.copies.empty() &&
            (!local.is_unpinned || pin.holder != context_.ledger.incarnation);
 }
@@ -57,8 +56,10 @@ MonoTime PinRestorer::choose(MonoTime now) {
 
 void PinRestorer::restore(const Pin& pin, ByteView file, MonoTime now) {
     const std::string& topic = pin.entry.topic;
-    const auto outcome =
-        context_.store.put(topic, file, {PutMode::pin, fleet_origin(context_.policy.name)});
+    PutOptions options{PutMode::pin, fleet_origin(context_.policy.name)};
+    if (pin.entry.stood)
+        options.stood = std::chrono::seconds{std::min<std::uint64_t>(*pin.entry.stood, UINT32_MAX)};
+    const auto outcome = context_.store.put(topic, file, options);
     if (!outcome) {
         if (outcome.error().code == Errc::resource_limit) refusals_.fail(topic, now);
         return note_failure(pin, outcome.error().text(), now);

@@ -18,7 +18,7 @@ Due PinSender::step(MonoTime now) {
     // A list that was read anew may lack the claim, or have the pin already.
     const auto is_claim = [this](const Entry& place) { return place.has_place_of(*upload()); };
     if (std::ranges::none_of(record_.list().spent, is_claim) ||
-        std::ranges::count(context_.store.pins()->unpinned, chosen_.id) > 0) {
+        std::ranges::count(context_.store.pins().unpinned, chosen_.id) > 0) {
         upload_.reset();
         return now;
     }
@@ -38,7 +38,7 @@ Result<bool> PinSender::follow_unpins(MonoTime now) {
     PinList next{{}, record_.list().spent};
     std::vector<Entry> deleted;
     for (const Pin& pin : record_.list().pins) {
-        const bool is_unpinned = find_local(pin, *context_.store.pins()).is_unpinned;
+        const bool is_unpinned = find_local(pin, context_.store.pins()).is_unpinned;
         if (is_unpinned && pin.holder == own) {
             deleted.push_back(pin.entry);
             next.spent.push_back(pin.entry);
@@ -54,7 +54,7 @@ Result<bool> PinSender::follow_unpins(MonoTime now) {
     for (const Entry& entry : deleted)
         context_.host.report(pin_event("PinDeleted", Severity::notice, entry));
     // A pin that was refused may fit now.
-    for (const FeedPin& pin : context_.store.pins()->pinned)
+    for (const FeedPin& pin : context_.store.pins().pinned)
         backoff_.reset(pin.id);
     return true;
 }
@@ -65,7 +65,7 @@ bool PinSender::is_unrestored(const Pin& pin) const {
 }
 
 std::vector<FeedPin> PinSender::unsent() const {
-    const FeedPins& store = *context_.store.pins();
+    const FeedPins& store = context_.store.pins();
     std::set<const FeedPin*> sent;
     for (const Pin& pin : record_.list().pins) {
         if (record_.has_lost_part(pin)) continue;
@@ -122,6 +122,8 @@ Status PinSender::begin(MonoTime now) {
         return {};
     }
     Entry entry = pin_entry(chosen_.topic, state->file, state->provenance);
+    if (chosen_.stood)
+        entry.stood = static_cast<std::uint64_t>(*chosen_.stood / std::chrono::seconds{1});
     // The upload replaces a copy that has lost a part.
     PinList next{{}, {entry}};
     for (const Pin& pin : record_.list().pins) {

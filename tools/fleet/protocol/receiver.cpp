@@ -27,7 +27,7 @@ Result<PutOutcome> put_from_site(LocalStore& store, const std::string& topic, By
 }
 
 std::string cited_purge(const std::string& topic) {
-    return cited(shell_command("sudo durabilityctl purge", shown_name(topic)));
+    return cited(ctl_command("purge", shown_name(topic)));
 }
 
 }  // namespace

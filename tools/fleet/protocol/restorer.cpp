@@ -20,16 +20,13 @@ Status Restorer::watch_store() {
         if (local.is_damaged) {
             damaged.push_back(topic);
             context_.problems.raise(
-                "TopicDamaged",
-                topic,
-                format_advice("it is not sent; see 'sudo durabilityctl verify'"));
+                "TopicDamaged", topic, format_advice("it is not sent; see '{ctl} verify'"));
         } else {
             in_memory.push_back(topic);
             context_.problems.raise(
                 "NotOnDisk",
                 topic,
-                "it is not sent; run " +
-                    cited(shell_command("sudo durabilityctl keep", shown_name(topic))));
+                "it is not sent; run " + cited(ctl_command("keep", shown_name(topic))));
         }
         if (!context_.ledger.own.contains(topic)) continue;
         OwnTopic::Phase& phase = context_.ledger.own[topic].phase;
@@ -72,8 +69,8 @@ void Restorer::check_domain() {
         "DomainDiffers",
         {},
         format_advice("the backup is of DDS domain {0}, so it is not restored into domain 0; run "
-                      "'sudo ROS_DOMAIN_ID={0} durabilityctl setup', or name the nodes' domain as "
-                      "'domain' in fleet.yaml",
+                      "'{env} ROS_DOMAIN_ID={0} {tools}durabilityctl setup', or name the nodes' "
+                      "domain as 'domain' in fleet.yaml",
                       head.domain.value_or(0)));
 }
 

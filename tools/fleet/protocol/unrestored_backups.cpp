@@ -25,9 +25,8 @@ bool is_accounted_for(const Ledger& ledger, const Entry& entry, const Daemon::St
 Status pin_unrestored(Context& context, const Entry& entry, ByteView file) {
     const auto local = context.store.get(entry.topic);
     if (!local) return tl::unexpected(local.error());
-    if (context.store.pins() == nullptr || is_accounted_for(context.ledger, entry, *local))
-        return {};
-    const std::vector<FeedPin> before = context.store.pins()->pinned;
+    if (is_accounted_for(context.ledger, entry, *local)) return {};
+    const std::vector<FeedPin> before = context.store.pins().pinned;
     const auto outcome =
         context.store.put(entry.topic, file, {PutMode::pin, fleet_origin(context.policy.name)});
     if (!outcome) {
@@ -37,7 +36,7 @@ Status pin_unrestored(Context& context, const Entry& entry, ByteView file) {
     }
     // The head of an earlier release may have no digest, or another one than the store computes.
     std::string id = pin_id(entry.topic, entry.provenance.content);
-    for (const FeedPin& pin : context.store.pins()->pinned) {
+    for (const FeedPin& pin : context.store.pins().pinned) {
         if (pin.topic == entry.topic && std::ranges::count(before, pin) == 0) id = pin.id;
     }
     context.ledger.leftovers.pins.erase(id);
@@ -52,14 +51,13 @@ const Pin* UnrestoredBackups::on_server(const std::string& id) const {
 }
 
 const FeedPin* UnrestoredBackups::in_store(const std::string& id) const {
-    const FeedPins* const pins = context_.store.pins();
-    if (pins == nullptr) return nullptr;
+    const FeedPins& pins = context_.store.pins();
     if (const Pin* const pin = on_server(id)) {
-        const LocalPin local = find_local(*pin, *pins);
+        const LocalPin local = find_local(*pin, pins);
         return local.copies.empty() ? nullptr : local.copies.front();
     }
-    const auto found = std::ranges::find(pins->pinned, id, &FeedPin::id);
-    return found == pins->pinned.end() ? nullptr : &*found;
+    const auto found = std::ranges::find(pins.pinned, id, &FeedPin::id);
+    return found == pins.pinned.end() ? nullptr : &*found;
 }
 
 // An unpin reaches the server through the PinSender.
@@ -105,12 +103,11 @@ void UnrestoredBackups::report() {
         context_.problems.raise(
             "BackupNotRestored",
             topic,
-            fmt::format(
-                "a publisher's value was here first, so the backup is the pinned version "
-                "{}; to serve it, stop the publisher and run {}; to give it up, run {}",
-                number,
-                cited(shell_command("sudo durabilityctl rollback", shown_name(topic)) + operands),
-                cited(shell_command("sudo durabilityctl unpin", shown_name(topic)) + operands)));
+            fmt::format("a publisher's value was here first, so the backup is the pinned version "
+                        "{}; to serve it, stop the publisher and run {}; to give it up, run {}",
+                        number,
+                        cited(ctl_command("rollback", shown_name(topic)) + operands),
+                        cited(ctl_command("unpin", shown_name(topic)) + operands)));
     }
     context_.problems.keep_only("BackupNotRestored", topics);
 }

@@ -43,7 +43,7 @@ Result<Revocations> merged_with_file(Revocations revocations, const char* path) 
 Status AuthorityFolder::open(bool may_create) {
     if (::geteuid() != 0)
         return fail(Errc::permission,
-                    format_advice("this command changes the server's files; run it with sudo"));
+                    format_advice("this command changes the server's files; run it {as_root}"));
     if (auto made = may_create ? make_system_folder(authority_folder, {0700}) : Status{}; !made)
         return made;
     lock_ = UniqueFd(::open(authority_folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC));
@@ -51,8 +51,7 @@ Status AuthorityFolder::open(bool may_create) {
         return fail(
             Errc::not_found,
             format_advice(
-                "this computer has no authority; run this where 'sudo durability-fleet init "
-                "SERVER' was run"));
+                "this computer has no authority; run this where '{fleet} init SERVER' was run"));
     if (!lock_ || ::flock(lock_.get(), LOCK_EX) != 0)
         return exchange::file_error("lock", authority_folder);
     return {};
@@ -75,9 +74,8 @@ Result<MemberTemplates> AuthorityFolder::read_templates() const {
     const auto site = read(site_template_file);
     const auto robot = site ? read(robot_template_file) : site;
     if (robot) return MemberTemplates{*site, *robot};
-    return fail(
-        robot.error().code,
-        format_advice("{}; 'sudo durability-fleet init SERVER' writes it", robot.error().text()));
+    return fail(robot.error().code,
+                format_advice("{0}; '{fleet} init SERVER' writes it", robot.error().text()));
 }
 
 Result<Revocations> AuthorityFolder::read_revocations(std::string_view server_config) const {
@@ -134,7 +132,7 @@ Status AuthorityFolder::write_templates(const MemberTemplates& templates) const 
 Status AuthorityFolder::write_revocations(const Revocations& revocations) const {
     if (revocations.is_empty()) return {};
     if (auto written = write(revocations_file, revocations.text()); !written) return written;
-    return write_system_file(public_revocations_file, revocations.text(), {});
+    return replace_file_durably(public_revocations_file, revocations.text(), {});
 }
 
 Result<std::string> AuthorityFolder::read(const char* path) const {
@@ -144,7 +142,7 @@ Result<std::string> AuthorityFolder::read(const char* path) const {
 
 Status AuthorityFolder::write(const char* path, const std::string& text) const {
     invariant(static_cast<bool>(lock_), "the folder is locked while it is written");
-    return write_system_file(path, text, {0600});
+    return replace_file_durably(path, text, {0600});
 }
 
 Result<Revocations> read_public_revocations() {

@@ -75,8 +75,7 @@ Result<Bundle> parse_bundle(const std::string& path, std::string_view text) {
     if (certificate == first)
         return fail(
             Errc::configuration,
-            format_advice("{} is not a whole bundle; 'sudo durability-fleet enroll NAME' at "
-                          "the site makes one",
+            format_advice("{0} is not a whole bundle; '{fleet} enroll NAME' at the site makes one",
                           path));
     Bundle bundle{std::string(text.substr(0, first)),
                   {std::string(text.substr(first, certificate - first)),

@@ -95,12 +95,12 @@ Status replace_server_config(const std::string& text) {
     std::error_code error;
     const std::string path = std::filesystem::weakly_canonical(server_config_file, error);
     if (error) return fail(Errc::io, fmt::format("find {}", server_config_file), error.value());
-    Access access;
+    FileAccess access;
     if (struct stat facts{}; ::stat(path.c_str(), &facts) == 0)
         access = {facts.st_mode & 0777U, facts.st_uid, facts.st_gid};
     // Beside the file, so that its includes are found.
     const std::string candidate = exchange::temporary_beside(server_config_file);
-    if (auto written = write_system_file(candidate, text, access); !written) return written;
+    if (auto written = replace_file_durably(candidate, text, access); !written) return written;
     const auto tested =
         ctl::run_child({server_program().value_or("nats-server"), "-t", "-c", candidate});
     ::unlink(candidate.c_str());
@@ -109,7 +109,7 @@ Status replace_server_config(const std::string& text) {
                     fmt::format("{} is unchanged, because the server would refuse it: {}",
                                 server_config_file,
                                 tested->output));
-    return write_system_file(path, text, access);
+    return replace_file_durably(path, text, access);
 }
 
 }  // namespace durability::fleet

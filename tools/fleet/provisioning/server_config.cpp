@@ -4,7 +4,7 @@
 #include "fleet/protocol/head.hpp"
 
 #include "base/invariant.hpp"
-#include "config/quantity.hpp"
+#include "base/strings.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -119,9 +119,7 @@ std::vector<ConfigLine> lines_of(std::string_view config) {
     for (std::size_t offset = 0; offset < config.size(); offset += lines.back().text.size()) {
         const std::size_t end = std::min(config.find('\n', offset), config.size() - 1) + 1;
         ConfigLine line{offset, config.substr(offset, end - offset), {}, depth};
-        line.code = line.text.substr(0, scan_line(line.text, depth));
-        line.code.remove_prefix(std::min(line.code.find_first_not_of(blanks), line.code.size()));
-        line.code = line.code.substr(0, line.code.find_last_not_of(blanks) + 1);
+        line.code = trimmed(line.text.substr(0, scan_line(line.text, depth)));
         lines.push_back(line);
     }
     return lines;
@@ -164,7 +162,7 @@ const ConfigLine* line_of_user(const std::vector<ConfigLine>& lines, std::string
 
 std::string option_of(const ConfigLine& line) {
     const std::string_view code = line.code.substr(line.code.starts_with('"') ? 1 : 0);
-    return config::lower_case(code.substr(0, code.find_first_of(" \t:={\"")));
+    return lower_case(code.substr(0, code.find_first_of(" \t:={\"")));
 }
 
 }  // namespace

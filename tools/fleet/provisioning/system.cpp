@@ -4,7 +4,7 @@
 
 #include "base/quoting.hpp"
 #include "base/replace_file.hpp"
-#include "base/unique_fd.hpp"
+#include "base/strings.hpp"
 #include "config/service_access.hpp"
 #include "exchange/file_stream.hpp"
 
@@ -12,10 +12,8 @@
 #include <fmt/ranges.h>
 
 #include <cerrno>
-#include <charconv>
 #include <cstdlib>
 
-#include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -24,17 +22,7 @@ namespace {
 
 void read_id(const char* variable, unsigned& id) {
     const char* value = std::getenv(variable);
-    const std::string_view text = value == nullptr ? "" : value;
-    std::from_chars(text.data(), text.data() + text.size(), id);
-}
-
-bool write_whole(int file, std::string_view text) {
-    while (!text.empty()) {
-        const ssize_t count = ::write(file, text.data(), text.size());
-        if (count < 0) return false;
-        text.remove_prefix(static_cast<std::size_t>(count));
-    }
-    return true;
+    if (value != nullptr) id = parse_integer<unsigned>(value).value_or(id);
 }
 
 bool has_property(const std::string& unit, const std::string& name, const std::string& value) {
@@ -53,35 +41,22 @@ Result<bool> run_systemctl(const std::vector<std::string>& words) {
 
 }  // namespace
 
-Access secret_for_service(const char* user) {
+FileAccess secret_for_service(const char* user) {
     const auto account = ::geteuid() == 0 ? config::service_account(user) : std::nullopt;
-    Access access{account ? 0640U : 0600U};
+    FileAccess access{account ? 0640U : 0600U};
     if (account) access.group = account->primary_group;
     return access;
 }
 
-Access secret_for_caller() {
-    Access access{0600};
+FileAccess secret_for_caller() {
+    FileAccess access{0600};
     if (::geteuid() != 0) return access;
     read_id("SUDO_UID", access.user);
     read_id("SUDO_GID", access.group);
     return access;
 }
 
-Status write_system_file(const std::string& path, std::string_view text, const Access& access) {
-    const std::string temporary = exchange::temporary_beside(path);
-    const UniqueFd file(::open(temporary.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
-    if (!file) return exchange::file_error("create", path);
-    const bool is_written = write_whole(file.get(), text) &&
-                            ::fchown(file.get(), access.user, access.group) == 0 &&
-                            ::fchmod(file.get(), access.mode) == 0 && ::fsync(file.get()) == 0;
-    Status status = is_written ? exchange::publish(temporary, path, exchange::IfExists::replace)
-                               : exchange::file_error("write", path);
-    if (!status) ::unlink(temporary.c_str());
-    return status;
-}
-
-Status make_system_folder(const std::string& path, const Access& access) {
+Status make_system_folder(const std::string& path, const FileAccess& access) {
     const bool is_new = ::mkdir(path.c_str(), 0700) == 0;
     if (!is_new && errno != EEXIST) return exchange::file_error("create", path);
     if (::chown(path.c_str(), access.user, access.group) != 0 ||
@@ -118,7 +93,7 @@ Status add_drop_in(const std::string& unit, const std::string& name, std::string
     const std::string path = folder + '/' + name;
     if (::access(units, F_OK) != 0 || ::access(path.c_str(), F_OK) == 0) return {};
     Status done = make_system_folder(folder, {0755});
-    if (done) done = write_system_file(path, text, {});
+    if (done) done = replace_file_durably(path, text, {});
     if (!done || !has_property(unit, "LoadState", "loaded")) return done;
     return run_systemctl({"systemctl", "--no-ask-password", "daemon-reload"}).map([](bool) {});
 }

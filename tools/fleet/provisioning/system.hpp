@@ -1,36 +1,25 @@
 // This computer's files and services, as root changes them.
 #pragma once
 
+#include "base/replace_file.hpp"
 #include "durability/error.hpp"
 
 #include <optional>
 #include <string>
 #include <string_view>
 
-#include <sys/types.h>
-
 namespace durability::fleet {
 
 inline constexpr const char* link_user = "durability-fleet";
 
-struct Access {
-    unsigned mode{0644};
-    // The largest value leaves the owner or the group as it is made.
-    uid_t user{static_cast<uid_t>(-1)};
-    gid_t group{static_cast<gid_t>(-1)};
-};
 // For a private key that this service reads. Only for the caller, if that is not root or the
 // service has no user.
-[[nodiscard]] Access secret_for_service(const char* user);
+[[nodiscard]] FileAccess secret_for_service(const char* user);
 // For the user who called sudo.
-[[nodiscard]] Access secret_for_caller();
+[[nodiscard]] FileAccess secret_for_caller();
 
-// Atomic and durable. The file never has wider access than it is given.
-[[nodiscard]] Status write_system_file(const std::string& path,
-                                       std::string_view text,
-                                       const Access& access);
 // A folder that exists keeps its mode.
-[[nodiscard]] Status make_system_folder(const std::string& path, const Access& access);
+[[nodiscard]] Status make_system_folder(const std::string& path, const FileAccess& access);
 
 // Fails with `configuration` and the fix, unless the link's systemd unit could read the file.
 [[nodiscard]] Status check_readable_by_link(const std::string& path);

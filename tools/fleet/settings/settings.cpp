@@ -5,6 +5,7 @@
 #include "base/exact_pattern.hpp"
 #include "base/quoting.hpp"
 #include "base/regular_file.hpp"
+#include "base/strings.hpp"
 #include "base/text.hpp"
 #include "config/document.hpp"
 #include "config/quantity.hpp"
@@ -16,7 +17,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <filesystem>
 
 namespace durability::fleet {
@@ -160,7 +160,7 @@ class SettingsReader {
     }
 
     void read_tls(const Node& node) {
-        if (node.kind == Node::Kind::scalar && config::lower_case(node.scalar.text) == "none") {
+        if (node.kind == Node::Kind::scalar && lower_case(node.scalar.text) == "none") {
             settings_.policy.is_encrypted = false;
             return;
         }
@@ -277,12 +277,10 @@ class SettingsReader {
     void read_domain(const Node& node) {
         constexpr std::string_view hint = "write a number from 0 to 232";
         if (!is_value(node, "domain", hint)) return;
-        const std::string& text = node.scalar.text;
-        std::uint32_t domain = 0;
-        const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), domain);
-        if (error != std::errc{} || end != text.data() + text.size() || domain > highest_domain)
+        const auto domain = parse_integer<std::uint32_t>(node.scalar.text);
+        if (!domain || *domain > highest_domain)
             return refuse(node, "domain", "is not a domain", hint);
-        settings_.domain = domain;
+        settings_.domain = *domain;
         settings_.policy.has_domain = true;
     }
 

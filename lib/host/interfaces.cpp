@@ -1,10 +1,11 @@
-#include "net/interfaces.hpp"
+#include "host/interfaces.hpp"
+
+#include "host/container_bridges.hpp"
+#include "host/ipv6_addresses.hpp"
+#include "host/socket_address.hpp"
 
 #include "base/unique_fd.hpp"
 #include "model/ip_address.hpp"
-#include "net/container_bridges.hpp"
-#include "net/ipv6_addresses.hpp"
-#include "net/socket_address.hpp"
 
 #include <algorithm>
 #include <cerrno>

@@ -1,7 +1,8 @@
-#include "net/ipv6_addresses.hpp"
+#include "host/ipv6_addresses.hpp"
+
+#include "host/netlink.hpp"
 
 #include "base/byte_reader.hpp"
-#include "net/netlink.hpp"
 
 #include <linux/rtnetlink.h>
 #include <sys/socket.h>

@@ -1,7 +1,8 @@
-#include "net/container_bridges.hpp"
+#include "host/container_bridges.hpp"
+
+#include "host/netlink.hpp"
 
 #include "base/byte_reader.hpp"
-#include "net/netlink.hpp"
 
 #include <algorithm>
 #include <bit>

@@ -1,4 +1,4 @@
-#include "net/netlink.hpp"
+#include "host/netlink.hpp"
 
 #include "base/byte_reader.hpp"
 #include "base/unique_fd.hpp"

@@ -1,6 +1,7 @@
-#include "net/group_members.hpp"
+#include "host/group_members.hpp"
 
-#include <charconv>
+#include "base/strings.hpp"
+
 #include <cstdint>
 #include <fstream>
 #include <optional>
@@ -13,23 +14,16 @@
 namespace durability::net {
 namespace {
 
-std::optional<std::uint64_t> hex_number(std::string_view digits) {
-    std::uint64_t value = 0;
-    const char* const end = digits.data() + digits.size();
-    const auto [stop, error] = std::from_chars(digits.data(), end, value, 16);
-    if (error != std::errc{} || stop != end) return std::nullopt;
-    return value;
-}
-
 // An IPv4 group is printed as one number in host byte order, an IPv6 group as its octets.
 std::optional<IpAddress> parse_group(std::string_view text) {
     constexpr std::size_t ipv4_digits = 8;
     constexpr std::size_t half_of_ipv6 = 16;
-    if (const auto number = hex_number(text); number && text.size() == ipv4_digits)
+    if (const auto number = parse_integer<std::uint64_t>(text, 16);
+        number && text.size() == ipv4_digits)
         return IpAddress(ntohl(static_cast<std::uint32_t>(*number)));
     if (text.size() != 2 * half_of_ipv6) return std::nullopt;
-    const auto high = hex_number(text.substr(0, half_of_ipv6));
-    const auto low = hex_number(text.substr(half_of_ipv6));
+    const auto high = parse_integer<std::uint64_t>(text.substr(0, half_of_ipv6), 16);
+    const auto low = parse_integer<std::uint64_t>(text.substr(half_of_ipv6), 16);
     if (!high || !low) return std::nullopt;
     return IpAddress::v6(*high, *low);
 }

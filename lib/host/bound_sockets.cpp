@@ -1,11 +1,12 @@
-#include "net/bound_sockets.hpp"
+#include "host/bound_sockets.hpp"
+
+#include "host/netlink.hpp"
 
 #include "base/byte_reader.hpp"
-#include "net/netlink.hpp"
+#include "base/strings.hpp"
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstring>
 #include <fstream>
 #include <string>
@@ -19,18 +20,15 @@
 namespace durability::net {
 namespace {
 
-template <class Number>
-bool parse_field(std::string_view text, Number& value, int base) {
-    return std::from_chars(text.data(), text.data() + text.size(), value, base).ec == std::errc{};
-}
-
 // The kernel prints each four octets as a number in host byte order.
 bool parse_bound_address(std::string_view text, IpAddress& address) {
     constexpr std::size_t digits = 8;
     std::array<std::uint32_t, 4> words{};
     if (text.size() != digits && text.size() != digits * words.size()) return false;
     for (std::size_t i = 0; i * digits < text.size(); ++i) {
-        if (!parse_field(text.substr(i * digits, digits), words[i], 16)) return false;
+        const auto word = parse_integer<std::uint32_t>(text.substr(i * digits, digits), 16);
+        if (!word) return false;
+        words[i] = *word;
     }
     IpAddress::Octets octets{};
     std::memcpy(octets.data(), words.data(), octets.size());
@@ -41,21 +39,17 @@ bool parse_bound_address(std::string_view text, IpAddress& address) {
 // The columns are described in proc(5); both spaces and colons separate them here.
 std::optional<BoundSocket> parse_socket_line(std::string_view line) {
     constexpr std::size_t address = 1;
-    constexpr std::size_t port = 2;
+    constexpr std::size_t local_port = 2;
     constexpr std::size_t remote_port = 4;
-    constexpr std::size_t inode = 13;
-    std::array<std::string_view, inode + 1> fields;
-    for (std::string_view& field : fields) {
-        line.remove_prefix(std::min(line.find_first_not_of(" :"), line.size()));
-        field = line.substr(0, line.find_first_of(" :"));
-        line.remove_prefix(field.size());
-    }
-    BoundSocket socket;
-    if (fields[remote_port] != "0000" || !parse_bound_address(fields[address], socket.address) ||
-        !parse_field(fields[port], socket.port, 16) ||
-        !parse_field(fields[inode], socket.inode, 10))
-        return std::nullopt;
-    return socket;
+    constexpr std::size_t inode_number = 13;
+    std::vector<std::string_view> fields = split(line, " :");
+    std::erase(fields, "");
+    if (fields.size() <= inode_number || fields[remote_port] != "0000") return std::nullopt;
+    const auto port = parse_integer<std::uint16_t>(fields[local_port], 16);
+    const auto inode = parse_integer<std::uint64_t>(fields[inode_number]);
+    IpAddress bound;
+    if (!port || !inode || !parse_bound_address(fields[address], bound)) return std::nullopt;
+    return BoundSocket{bound, *port, *inode};
 }
 
 }  // namespace
