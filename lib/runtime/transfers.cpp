@@ -179,6 +179,7 @@ void Transfers::abort(std::uint64_t id) {
 }
 
 void Transfers::versions(store::AskVersions request, std::function<void(Result<Histories>)> done) {
+    request.now = system_now().wall;
     // What live writers have sent so far reaches the store first.
     turn_();
     requests_.send<store::VersionsAnswered>(

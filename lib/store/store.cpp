@@ -165,7 +165,10 @@ struct Store::Impl : LoadedStore {
     void execute(const CopyWriter& command, Out& out) {
         out.push_back(copy_writer({context, quota, reader, writers}, arrivals, command, out));
     }
-    void execute(AskVersions& command, Out& out) { keeper.ask(std::move(command), out); }
+    void execute(AskVersions& command, Out& out) {
+        reporter.advance_to(command.now);
+        keeper.ask(std::move(command), out);
+    }
     void execute(const WithholdGroup& command, Out& /*out*/) {
         if (Group* const group = groups.find(command.key)) group->is_withheld = command.is_withheld;
     }

@@ -94,7 +94,7 @@ Json figures_json(const Figures& figures) {
     return json;
 }
 
-// "durabilityd 0.1.0" -> "0.1.0"
+// "durabilityd 1.0.0" -> "1.0.0"
 std::string own_version() {
     const std::string text = test::version_of(test::program_path("durabilityd"));
     return text.substr(text.rfind(' ') + 1);

@@ -23,8 +23,15 @@ TEST_CASE("a publisher's record is read back whole or not at all") {
                               {{"laser", {7, Timestamp{1, 2}}}}};
     const Buffer bytes = encode(publisher);
     CHECK((decode_publisher(bytes) == publisher));
-    for (std::size_t size = 0; size < bytes.size(); ++size)
-        CHECK_FALSE(decode_publisher(ByteView(bytes).first(size)).has_value());
+    // The records of earlier store formats end before one of the later groups of fields.
+    std::vector<std::size_t> omitted;
+    for (std::size_t size = 0; size < bytes.size(); ++size) {
+        const auto shorter = decode_publisher(ByteView(bytes).first(size));
+        if (!shorter) continue;
+        CHECK((shorter == publisher));
+        omitted.push_back(bytes.size() - size);
+    }
+    CHECK(omitted == std::vector<std::size_t>{44, 42, 33, 25, 9});
 }
 
 TEST_CASE("a stored flag of the location voids the end of a publisher's crash cover") {

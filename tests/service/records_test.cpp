@@ -365,7 +365,7 @@ TEST_CASE("the replay writer is announced as one that every reader of the source
     CHECK_FALSE(data.qos.durability_service.has_value());
 }
 
-TEST_CASE("IPv6 addresses are stored where older releases do not look") {
+TEST_CASE("IPv6 addresses are stored in a record of their own") {
     const IpAddress link_local = IpAddress::v6(0xfe80ULL << 48U, 2).in_zone(3);
     const std::vector<IpAddress> both{0x0a000007U, link_local};
     CHECK(encode(both) == Buffer{7, 0, 0, 10});

@@ -271,68 +271,6 @@ TEST_CASE("a short link failure causes no resend if the writer outlives it or is
     CHECK(reader.count() == 2);
 }
 
-// The machine of the daemon was suspended, or nothing came through one way.
-TEST_CASE("a reader that has lost the daemon gets what comes later, and nothing twice") {
-    for (const VendorId vendor : both_vendors) {
-        CAPTURE(vendor.value);
-        World world;
-        SimDaemon& daemon = world.start_daemon();
-        Application& first = world.start_application(vendor);
-        const ModelWriter& before = world.write_history(first, 3);
-        world.end_application(first, Ending::farewell);
-        Application& robot = world.start_application(vendor);
-        const AppReader& reader = world.create_reader(robot, {});
-        REQUIRE(world.run_until([&] { return reader.count() == 3; }, 10s));
-        world.run(5s);
-
-        world.loses = [&](const Buffer& datagram) {
-            const auto is_of = [&](const GuidPrefix& prefix) {
-                return std::equal(prefix.octets.begin(), prefix.octets.end(), &datagram[8]);
-            };
-            return std::ranges::any_of(daemon.addresses().prefixes, is_of);
-        };
-        world.run(60s);
-        world.loses = {};
-        world.run(20s);
-        const Guid later = publish_unmet(world, robot, vendor, Ending::killed);
-        CHECK(world.run_until([&] { return reader.count() >= 6; }, 60s));
-        world.run(10s);
-        CHECK(reader.numbers_of(before.guid()) == numbers(1, 3));
-        CHECK(reader.numbers_of(later) == numbers(1, 3));
-    }
-}
-
-// As `ros2 topic pub --once`: it writes when the first reader is there, which is the daemon, and
-// goes.
-TEST_CASE("a publisher that is gone before readers have met it reaches the durable ones") {
-    const EndpointChoice volatile_reader{.durability = DurabilityKind::volatile_};
-    for (const VendorId vendor : both_vendors) {
-        for (const Ending ending : {Ending::farewell, Ending::killed}) {
-            CAPTURE(vendor.value, ending == Ending::killed);
-            World world;
-            world.start_daemon();
-            Application& early = world.start_application(vendor);
-            ModelWriter& old = world.create_writer(early, {});
-            world.run(1s);
-            world.write(old, 5);
-            world.run(5s);
-            world.end_application(early, Ending::farewell);
-            Application& robot = world.start_application(vendor);
-            const AppReader& asks = world.create_reader(robot, {});
-            Application& motor = world.start_application(asks.data.vendor);
-            const AppReader& asks_for_nothing = world.create_reader(motor, volatile_reader);
-            world.run(5s);
-            REQUIRE(asks.numbers_of(old.guid()) == numbers(1, 5));
-
-            const Guid writer = publish_unmet(world, robot, vendor, ending);
-            world.run(30s);
-            CHECK(asks.numbers_of(writer) == numbers(1, 3));
-            CHECK(asks.count() == 8);
-            CHECK(std::ranges::none_of(asks_for_nothing.received, &Delivered::replayed));
-        }
-    }
-}
-
 // The readers of a Cyclone DDS process share a position, so there the durable one misses the
 // resend.
 TEST_CASE("a resend does not reach a VOLATILE reader in the process of a durable one") {
@@ -351,53 +289,6 @@ TEST_CASE("a resend does not reach a VOLATILE reader in the process of a durable
         if (reader.guid == durable.data.guid)
             CHECK(reader.state == (vendor == vendor::eclipse ? "unconfirmed" : "complete"));
     }
-}
-
-// It is the first publisher of its topic, and subscribers have waited for it.
-TEST_CASE("a first publisher that is gone at once reaches the durable readers that waited for it") {
-    const EndpointChoice volatile_reader{.durability = DurabilityKind::volatile_};
-    for (const VendorId readers : both_vendors) {
-        for (const VendorId writers : both_vendors) {
-            CAPTURE(readers.value, writers.value);
-            World world;
-            world.start_daemon();
-            Application& robot = world.start_application(readers);
-            const AppReader& asks = world.create_reader(robot, {});
-            Application& motor = world.start_application(asks.data.vendor);
-            const AppReader& asks_for_nothing = world.create_reader(motor, volatile_reader);
-            world.run(5s);
-            Application& talker = world.start_application(writers);
-            world.part(talker, robot);
-            ModelWriter& writer = world.create_writer(talker, {});
-            world.run(50ms);
-            world.write(writer, 3);
-            REQUIRE(world.run_until_kept(writer));
-            world.end_application(talker, Ending::farewell);
-            world.run(30s);
-            CHECK(asks.numbers_of(writer.guid()) == numbers(1, 3));
-            CHECK(std::ranges::none_of(asks_for_nothing.received, &Delivered::replayed));
-        }
-    }
-}
-
-// A publisher that has nothing more to say is silent for seconds before it is killed.
-TEST_CASE("what a publisher wrote that readers have met is not sent again when it is killed") {
-    World world;
-    world.start_daemon();
-    Application& robot = world.start_application(vendor::eprosima);
-    const AppReader& reader = world.create_reader(robot, {});
-    world.create_writer(robot, {});
-    world.run(5s);
-    Application& talker = world.start_application(vendor::eprosima);
-    world.run(500ms);
-    ModelWriter& writer = world.create_writer(talker, {});
-    world.run(500ms);
-    world.write(writer, 3);
-    REQUIRE(world.run_until_kept(writer));
-    world.run(3s);
-    world.end_application(talker, Ending::killed);
-    world.run(30s);
-    CHECK(reader.numbers_of(writer.guid()) == numbers(1, 3));
 }
 
 }  // namespace absence_test

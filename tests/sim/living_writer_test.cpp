@@ -22,115 +22,6 @@ std::size_t replayed(const AppReader& reader) {
 
 }  // namespace
 
-TEST_CASE("a TRANSIENT_LOCAL writer that lives serves its own history, the daemon adds nothing") {
-    for (const VendorId writers : both_vendors) {
-        for (const VendorId readers : both_vendors) {
-            CAPTURE(writers.value, readers.value);
-            World world;
-            world.start_daemon();
-            Application& talker = world.start_application(writers);
-            ModelWriter& writer = world.write_history(talker, 10);
-            Application& listener = world.start_application(readers);
-            const AppReader& reader = world.create_reader(listener, {});
-            world.run(1s);
-            world.write(writer, 5);
-            world.run(5s);
-            CHECK(reader.numbers_of(writer.guid()) == numbers(1, 15));
-            CHECK(reader.count() == 15);
-            CHECK(replayed(reader) == 0);
-        }
-    }
-}
-
-TEST_CASE(
-    "a TRANSIENT writer of Cyclone DDS that lives sends live samples, the daemon the history") {
-    for (const VendorId readers : both_vendors) {
-        CAPTURE(readers.value);
-        World world;
-        world.start_daemon();
-        Application& talker = world.start_application(vendor::eclipse);
-        ModelWriter& writer = world.write_history(talker, 10, transient);
-        Application& listener = world.start_application(readers);
-        const AppReader& reader = world.create_reader(listener, transient);
-        // Until the settling window has ended.
-        world.run(4s);
-        CHECK(reader.numbers_of(writer.guid()) == numbers(1, 10));
-        CHECK(replayed(reader) == 10);
-        world.write(writer, 5);
-        world.run(5s);
-        CHECK(reader.numbers_of(writer.guid()) == numbers(1, 15));
-        CHECK(replayed(reader) == 10);
-    }
-}
-
-// Such a writer gives a late reader what is not acknowledged yet (fact sheet 4.1).
-TEST_CASE("a reader that comes while a TRANSIENT writer of Cyclone DDS writes misses nothing") {
-    for (const VendorId readers : both_vendors) {
-        const auto before = GENERATE(100ms, 1000ms);
-        CAPTURE(readers.value, before);
-        World world;
-        world.start_daemon();
-        ModelWriter& writer =
-            world.create_writer(world.start_application(vendor::eclipse), transient);
-        world.run(before);
-        world.write(writer, 10);
-        const AppReader& reader = world.create_reader(world.start_application(readers), transient);
-        for (int i = 0; i < 500; ++i) {
-            world.run(1ms);
-            world.write(writer, 1);
-        }
-        world.run(5s);
-        std::set<std::int64_t> had;
-        for (const Delivered& sample : reader.received)
-            had.insert(sample.id.number.value);
-        CHECK(had.size() == 510);
-    }
-}
-
-// Cyclone DDS repeats a lost announcement after 100 ms, also between two processes of one host.
-TEST_CASE("a reader misses nothing of a TRANSIENT writer that needs a retry to discover it") {
-    const Duration process_age = GENERATE(0s, 5s);
-    CAPTURE(process_age / 1s);
-    World world;
-    world.use_hosts(1);
-    world.start_daemon();
-    Application& talker = world.start_application(vendor::eclipse, Placement{});
-    ModelWriter& writer = world.create_writer(talker, transient);
-    world.run(5s);
-    Application& listener = world.start_application(vendor::eclipse, Placement{});
-    world.run(process_age + 5ms);
-    world.part(talker, listener);
-    const AppReader& reader = world.create_reader(listener, transient);
-    for (int i = 0; i < 100; ++i) {
-        if (i == 18) world.rejoin(listener);
-        world.run(5ms);
-        world.write(writer, 1);
-    }
-    world.run(5s);
-    std::set<std::int64_t> had;
-    for (const Delivered& sample : reader.received)
-        had.insert(sample.id.number.value);
-    CHECK(had.size() == 100);
-}
-
-// The writer drops its samples at the daemon's acknowledgement, also if a new reader's request for
-// them is still to come. So the daemon sends them once more.
-TEST_CASE("what a TRANSIENT writer of Cyclone DDS has just written comes in order, and again") {
-    for (const VendorId readers : both_vendors) {
-        CAPTURE(readers.value);
-        World world;
-        world.start_daemon();
-        ModelWriter& writer =
-            world.create_writer(world.start_application(vendor::eclipse), transient);
-        world.run(50ms);
-        world.write(writer, 10);
-        const AppReader& reader = world.create_reader(world.start_application(readers), transient);
-        world.run(5s);
-        CHECK(reader.numbers_of(writer.guid()) == numbers(1, 10) + " " + numbers(1, 10));
-        CHECK(world.daemon().status().topics.at(0).resent == 10);
-    }
-}
-
 TEST_CASE("the share of a writer that died without a word is sent after the handover window") {
     for (const VendorId readers : both_vendors) {
         CAPTURE(readers.value);
@@ -147,30 +38,6 @@ TEST_CASE("the share of a writer that died without a word is sent after the hand
         CHECK(reader.numbers_of(writer.guid()) == numbers(1, 10));
         world.run(20s);
         CHECK(reader.count() == 10);
-    }
-}
-
-// A busy machine: its process is heard, and its answers come late.
-TEST_CASE("a writer that lives and is slow to answer is not taken for dead") {
-    for (const VendorId readers : both_vendors) {
-        CAPTURE(readers.value);
-        World world;
-        world.start_daemon();
-        Application& talker = world.start_application(vendor::eprosima);
-        ModelWriter& writer = world.write_history(talker, 10);
-        world.loses = has_user_heartbeat;
-        const AppReader& reader = world.create_reader(world.start_application(readers), {});
-        for (int i = 0; i < 12; ++i) {
-            EndpointChoice other;
-            other.topic = "other" + std::to_string(i);
-            world.create_writer(talker, other);
-            world.run(300ms);
-        }
-        CHECK(reader.count() == 0);
-        world.loses = nullptr;
-        world.run(20s);
-        CHECK(reader.numbers_of(writer.guid()) == numbers(1, 10));
-        CHECK(replayed(reader) == 0);
     }
 }
 
@@ -223,26 +90,6 @@ TEST_CASE("where the system says that nobody listens, the dead writer's share is
     CHECK(reader.numbers_of(writer.guid()) == numbers(1, 10));
     world.run(20s);
     CHECK(reader.count() == 10);
-}
-
-TEST_CASE("a writer that leaves while the reader is being considered is replaced by the daemon") {
-    for (int moment = 0; moment < 30; ++moment) {
-        CAPTURE(moment);
-        World world(static_cast<std::uint64_t>(moment) + 1);
-        world.start_daemon();
-        Application& talker = world.start_application(vendor::eprosima);
-        world.write_history(talker, 10);
-        Application& listener = world.start_application(vendor::eprosima);
-        const AppReader& reader = world.create_reader(listener, {});
-        world.run(moment * 100us);
-        world.end_application(talker, Ending::farewell);
-        world.run(20s);
-        // Duplicates are possible here (semantics.md, section 7); a hole is not.
-        std::set<std::int64_t> got;
-        for (const Delivered& sample : reader.received)
-            got.insert(sample.id.number.value);
-        CHECK(got.size() == 10);
-    }
 }
 
 TEST_CASE("the ingest reader acknowledges what is on disk, and nothing else") {

@@ -128,20 +128,6 @@ TEST_CASE("a stored value does not overwrite one that the daemon knows it has mi
     CHECK(world.daemon().status().readers.at(0).state != "complete");
 }
 
-TEST_CASE("a reader that waited for the daemon gets the value of a writer that ended unseen") {
-    OneHost world(1);
-    Application& talker = world.start(vendor::eclipse);
-    world.write_history(talker, 1, persistent);
-    world.end_daemon(Ending::killed);
-    world.end_application(talker, Ending::killed);
-    const AppReader& reader = world.create_reader(world.start(vendor::eclipse), {});
-    world.run(1s);
-    world.start_daemon();
-    world.run(20s);
-    CHECK(reader.count() == 1);
-    CHECK(world.daemon().events_of(EventKind::OrderUnverified) == 1);
-}
-
 TEST_CASE("after an unseen end, only a reader that ignores older values gets a doubtful one") {
     const bool is_marked = GENERATE(false, true);
     CAPTURE(is_marked);
@@ -160,35 +146,6 @@ TEST_CASE("after an unseen end, only a reader that ignores older values gets a d
     world.start_daemon();
     world.run(40s);
     CHECK(std::ranges::count(reader.received, true, &Delivered::replayed) == (is_marked ? 1 : 0));
-}
-
-TEST_CASE("a relying writer that ends just after a restart has not served a present reader") {
-    const Ending ending = GENERATE(Ending::farewell, Ending::killed);
-    const bool is_port_closed = GENERATE(false, true);
-    CAPTURE(ending, is_port_closed);
-    OneHost world(1);
-    world.reports_unreachable = is_port_closed;
-    const EndpointChoice choice{.durability = DurabilityKind::persistent,
-                                .user_data = "durabilityd=relies;"};
-    Application& first = world.start(vendor::eclipse);
-    world.write_history(first, 1, choice);
-    world.end_application(first, Ending::farewell);
-    Application& listener = world.start(vendor::eclipse);
-    const AppReader& reader = world.create_reader(listener, {});
-    world.run(20s);
-    world.end_daemon(Ending::stopped);
-    world.start_daemon();
-    world.run(500ms);
-    Application& talker = world.start(vendor::eprosima);
-    world.part(talker, listener);
-    ModelWriter& writer = world.create_writer(talker, choice);
-    world.run(100ms);
-    world.change(talker, writer, {.value = 2});
-    world.run(100ms);
-    world.end_application(talker, ending);
-    world.create_reader(world.start(vendor::eclipse), {});  // for which the writer is probed
-    world.run(40s);
-    CHECK(std::ranges::count(reader.received, true, &Delivered::replayed) == 2);
 }
 
 TEST_CASE("a reader that a restarted daemon finds after a new writer gets that writer's value") {

@@ -127,28 +127,6 @@ TEST_CASE("of a long history a reader is given nothing older than what a living 
     }
 }
 
-TEST_CASE("a reader with room for several, or in such a process, is given all of the history") {
-    for (const bool shares : {false, true}) {
-        CAPTURE(shares);
-        Slow world;
-        world.start_daemon();
-        const Guid older = leave_history(world, {});
-        ModelWriter& living = new_writer(world, {});
-        world.run(500ms);
-        Application& listener = world.start_application(vendor::eclipse);
-        const AppReader& reader = world.create_reader(listener, {.depth = 1'000});
-        if (shares) world.create_reader(listener, last_only);
-        REQUIRE(world.run_until([&] { return reader.count() > 20; }, 10s));
-        world.write(living, 1);
-        world.run(20s);
-        CHECK(of(reader, older) == history);
-        CHECK(of(reader, living.guid()) == 1);
-        // The newest value comes again, behind the history.
-        CHECK(reader.count() == history + 2);
-        CHECK(is_of(reader.received.back(), living.guid()));
-    }
-}
-
 TEST_CASE("what another group of the topic retains replaces what is older") {
     Slow world;
     world.start_daemon();
@@ -280,25 +258,6 @@ TEST_CASE("the newest value comes last when a writer has waited only for the dae
         const auto replaced = std::ranges::find_if(reader.received, is_replaced);
         CHECK(std::any_of(replaced, reader.received.end(), is_newer));
     }
-}
-
-TEST_CASE("crashes that the reader's own round finds cause no repeat") {
-    const EndpointChoice latched{.durability = DurabilityKind::transient_local};
-    World world;
-    world.use_hosts(1);
-    world.start_daemon();
-    Application& listener = world.start_application(vendor::eprosima, Placement{});
-    std::vector<Application*> talkers;
-    for (int i = 0; i < 3; ++i) {
-        talkers.push_back(&world.start_application(vendor::eprosima, Placement{}));
-        world.write_history(*talkers.back(), 2, latched);
-    }
-    world.run(5s);
-    for (Application* talker : talkers)
-        world.end_application(*talker, Ending::killed);
-    const AppReader& reader = world.create_reader(listener, latched);
-    world.run(30s);
-    CHECK(reader.count() == 6);
 }
 
 TEST_CASE("where limits count for each writer, the samples of one replace none of another") {

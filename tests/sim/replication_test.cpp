@@ -986,14 +986,8 @@ TEST_CASE("replication: a message is read whole or not at all, and may grow") {
     message.requests[0].held.ranges[source] = {{{1}, {4}}, {{7}, max_sequence_number}};
     message.replies = {{8, {{{0x303}, true}}, true, 0x8000'0001}};
     Buffer bytes = service::encode(message);
-    // Earlier versions lack the orders, then the exits, then the live writers and the offer's
-    // depth, then the reply's depth, then the recorded writers, and then the losses and the offer's
-    // flag.
-    const std::set<std::size_t> earlier_versions{4, 5, 7, 17, 18, 20};
     for (std::size_t size = 0; size < bytes.size(); ++size)
-        CHECK(service::decode_sync_message(ByteView(bytes).first(size)) ==
-              (earlier_versions.contains(bytes.size() - size) ? std::optional(message)
-                                                              : std::nullopt));
+        CHECK(service::decode_sync_message(ByteView(bytes).first(size)) == std::nullopt);
     message.replies[0].offers[0].depth = message.replies[0].live_writers = 7;
     message.replies[0].offers[0].is_held = true;
     message.replies[0].recorded = {{source, {11}}};

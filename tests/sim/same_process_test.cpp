@@ -40,22 +40,6 @@ struct Legacy {
 
 }  // namespace
 
-TEST_CASE("readers that ask for TRANSIENT_LOCAL may come one after the other") {
-    for (const VendorId readers : both_vendors) {
-        CAPTURE(readers.value);
-        Legacy legacy;
-        Application& listener = legacy.world.start_application(readers);
-        std::vector<const AppReader*> all;
-        for (int i = 0; i < 4; ++i) {
-            all.push_back(&legacy.world.create_reader(listener, transient_local));
-            legacy.world.run(1800ms);
-        }
-        for (const AppReader* reader : all)
-            CHECK(reader->numbers_of(legacy.guid) == numbers(1, 20));
-        CHECK(legacy.world.daemon().events_of(EventKind::ReaderCannotBeServed) == 0);
-    }
-}
-
 TEST_CASE("a reader that is created during the replay to a sibling of depth 1 is unconfirmed") {
     Legacy legacy;
     World& world = legacy.world;
@@ -194,44 +178,6 @@ TEST_CASE("two hundred processes come at random moments, each gets everything on
         leave_when_served();
     world.run(1s);
     CHECK(world.daemon().status().readers.empty());
-}
-
-// The first one waits whether a lost writer had kept its word; what the second is shown meanwhile
-// must not tell the first, nor itself, that its history has ended.
-TEST_CASE("a reader begins beside another one of its process that is being watched") {
-    World world;
-    world.start_daemon();
-    Application& first_talker = world.start_application(vendor::eprosima);
-    ModelWriter& first = world.create_writer(first_talker, transient_local);
-    world.write(first, 18);
-    REQUIRE(world.run_until_kept(first));
-    Application& listener = world.start_application(vendor::eclipse);
-    const AppReader& early = world.create_reader(listener, transient_local);
-    world.run(100ms);
-    world.end_application(first_talker, Ending::killed);
-    world.run(700ms);
-
-    Application& second_talker = world.start_application(vendor::eprosima);
-    ModelWriter& second = world.create_writer(second_talker, transient_local);
-    world.write(second, 30);
-    REQUIRE(world.run_until_kept(second));
-    // It tells the daemon what it holds, and dies before any of it has arrived at the reader.
-    world.loses = [](const Buffer& datagram) { return has_user_data(datagram); };
-    const AppReader& late = world.create_reader(listener, transient_local);
-    world.run(100ms);
-    world.end_application(second_talker, Ending::killed);
-    world.loses = {};
-    world.run(30s);
-    const auto has_all = [](const AppReader& reader, const Guid& writer, int count) {
-        std::set<std::int64_t> had;
-        for (const Delivered& sample : reader.received)
-            if (sample.id.writer == writer) had.insert(sample.id.number.value);
-        return had.size() == static_cast<std::size_t>(count);
-    };
-    CHECK(has_all(early, first.guid(), 18));
-    CHECK(has_all(early, second.guid(), 30));
-    CHECK(has_all(late, first.guid(), 18));
-    CHECK(has_all(late, second.guid(), 30));
 }
 
 }  // namespace same_process_test

@@ -34,6 +34,7 @@ void use_store(StoreWorld& world) {
         world.work();
     }
     world.tell(PurgeSamples{1, disk, {}, key_of(1)});
+    world.append(buffered, writer_guid(3), 2, payload_of(4), key_of(0));
     world.work();
     world.drop();
 }
@@ -55,7 +56,7 @@ TEST_CASE("any file of a newer format stops the start and a repair, and no file 
     StoreWorld world(files);
     use_store(world);
     const auto readable = contents(files);
-    for (const char* kind : {"records.log", "/meta", "/versions/", "/buffer-", "memory/"}) {
+    for (const char* kind : {"records.log", "/meta", "/versions/", "mem/buffer-"}) {
         CAPTURE(kind);
         CHECK(std::ranges::any_of(readable, [&](const auto& file) {
             return file.first.find(kind) != std::string::npos;
@@ -66,14 +67,16 @@ TEST_CASE("any file of a newer format stops the start and a repair, and no file 
         CAPTURE(path);
         files.put(path, as_newer(file.second));
         const auto before = contents(files);
-        const auto is_refusal = Contains(path) && Contains("store format 9") &&
-                                Contains("up to format 8") && Contains("upgrade");
+        const std::string refusal =
+            path + ": the file has store format 9, and this release reads up to format 8; upgrade";
         REQUIRE_FALSE(world.open());
         CHECK(world.error.code == Errc::version);
-        CHECK_THAT(world.error.detail, is_refusal);
+        CHECK_THAT(world.error.detail, Contains(refusal));
         if (path.starts_with("disk/")) {
             CHECK(verify(files, "disk").value().damaged == 1);
-            CHECK_THAT(repair(files, {"disk"}, world.out).error().detail, is_refusal);
+            const auto repaired = repair(files, {"disk"}, world.out);
+            REQUIRE_FALSE(repaired);
+            CHECK_THAT(repaired.error().detail, Contains(refusal));
         }
         CHECK(contents(files) == before);
         files.put(path, file.second);

@@ -546,7 +546,7 @@ TEST_CASE_METHOD(Plain, "the feed tells an unpin from a loss, also after a power
     restart(PowerCut::keep_everything);
     CHECK((pins() == FeedPins{{}, {first}}));
     REQUIRE(ask(Action::pin, 1));
-    CHECK((pins() == FeedPins{{{"t", 1, first}}, {}}));
+    CHECK((pins() == FeedPins{{{"t", 1, first, ask().value().versions.back().stood}}, {}}));
 }
 
 TEST_CASE_METHOD(Plain, "a put in mode pin adds one pin, and leaves the current state") {

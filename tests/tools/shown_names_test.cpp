@@ -76,6 +76,7 @@ TEST_CASE("a shell reads the topic of a suggested command as one word") {
     if (name.starts_with('/'))
         CHECK(split_by_shell(printed(status, {}), "across reboots:", "\n") == "<keep>" + operand);
     status.domains[0].topics[0].withheld = true;
+    status.domains[0].topics[0].availability = Availability::crash_cover;
     if (name.starts_with('/')) {
         CHECK(split_by_shell(printed(status, {}), "anyway:", "\n") == "<keep>" + operand);
         CHECK(split_by_shell(printed(status, {"explain", "--", name}), "To do: run", " to serve") ==

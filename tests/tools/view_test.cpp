@@ -281,6 +281,7 @@ TEST_CASE("a topic without a publisher is shown as kept, or as withheld with the
     CHECK_THAT(top(), Contains("kept, no publisher"));
 
     topic.withheld = true;
+    topic.availability = Availability::crash_cover;
     topic.reason = "its publisher exited cleanly";
     CHECK_THAT(screen(),
                Contains("  withheld\n") &&

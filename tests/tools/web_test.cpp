@@ -158,6 +158,7 @@ TEST_CASE("the page suggests a command that is quoted once, for the shell") {
     TopicStatus& topic = reply.data.domains.front().topics.front();
     topic.state = TopicState::gone;
     topic.crash_cover = topic.withheld = true;
+    topic.availability = Availability::crash_cover;
     topic.type = "nav_msgs::msg::dds_::OccupancyGrid_";
     Site site(true);
     site.learn(reply, {}, noon);

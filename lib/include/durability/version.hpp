@@ -4,7 +4,7 @@
 
 namespace durability {
 
-// "0.1.0"; set by CMake.
+// Such as "1.0.0"; set by CMake.
 [[nodiscard]] std::string_view version();
 // Whether this build can set the scheduling of its threads (Config::threads): the CMake option
 // DURABILITYD_RT.

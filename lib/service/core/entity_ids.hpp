@@ -49,7 +49,7 @@ class EntityIds {
     [[nodiscard]] store::SaveRecord next_id_record(Side side, std::uint64_t ticket) const;
 
   private:
-    // Releases up to 0.8 take the lowest free number, and keep no record of those that they used.
+    // Above the numbers that a store from before 0.9.0 has used without keeping a record of them.
     static constexpr std::uint32_t first_number = 0x010000;
     struct Table {
         std::map<std::string, EntityId> known;

@@ -66,7 +66,7 @@ ServeReason cause_and_cure(const Loss& loss) {
     return {};
 }
 
-// The fields that releases up to 0.8.3 know.
+// The fields with which a record begins. One from before 0.9.0 has no others.
 void write_loss_summary(ByteWriter& out, const Loss& loss, bool is_keyed) {
     out.u8(static_cast<std::uint8_t>(loss.cause));
     out.u64(loss.samples);

@@ -456,6 +456,7 @@ struct AskVersions {
     bool dry_run{false};  // of a purge
     bool purges_pins{false};
     WallTime written_before{WallTime::max()};  // a purge leaves versions with a later sample
+    WallTime now{};  // a pin of the current state notes for how long that has stood
 };
 using Command = std::variant<OpenGroup,
                              RemoveGroup,

@@ -81,7 +81,6 @@ TEST_CASE("a pin that a store loses comes back, and one that is purged off-line 
     servers.set_up();
     Computer robot(servers, "r1");
     pin_the_good_map(robot);
-    // As release 0.8.3 does on a full disk.
     robot.world().stop_daemon();
     std::filesystem::path file;
     for (const auto& entry :

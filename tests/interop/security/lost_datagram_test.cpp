@@ -90,9 +90,7 @@ void check_healing(World& world, int reader_offset, const Words& security) {
         CHECK(kept_samples(world, "latched_orders") ==
               writers.size() * static_cast<std::size_t>(count));
     };
-    // The second id is that of releases up to 0.8.
-    const Loss requests("requests",
-                        from_daemon + octets(reader_offset, 4, "{ 0x01000004, 0x00000104 }"));
+    const Loss requests("requests", from_daemon + octets(reader_offset, 4, "0x01000004"));
     {
         const Loss samples("samples", "udp length > 1200 " + octets(6, 2, "!= 0x017f"));
         write();

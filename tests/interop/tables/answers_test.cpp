@@ -139,7 +139,7 @@ TEST_CASE("a reader of a changed type has a history once its release has written
     CHECK(read(world, cyclone, {}) == "unavailable");
 }
 
-TEST_CASE("a reader of an appendable type gets the rows of the earlier release") {
+TEST_CASE("a reader of an appendable type gets the rows of the type's earlier version") {
     World world;
     world.start_daemon();
     REQUIRE(edit(world, cyclone, {"appendable"}, {"write 0 3 1"}) == "ok");

@@ -129,6 +129,7 @@ class Observed {
 enum class Stage {
     reading,
     removing,
+    syncing,
     stopping,
     offline
 };
@@ -137,6 +138,7 @@ std::set<std::string> commands_of(const Lines& names, Stage stage) {
     const auto stage_of = [](const std::string& command) {
         if (command.ends_with("--state-dir") || command.ends_with("without a daemon"))
             return Stage::offline;
+        if (command.starts_with("sync")) return Stage::syncing;
         if (command.starts_with("stop")) return Stage::stopping;
         const bool removes = command.starts_with("purge") || command.starts_with("dismiss") ||
                              command.starts_with("forget");
@@ -186,6 +188,18 @@ TEST_CASE("every output name of the last release is still there") {
     observed.ask_socket();
     run(Stage::removing);
     observed.add(fmt::format("kept after `purge live` {}", kept_samples(world, "live")));
+    // The other daemon keeps only one topic, and is away at first.
+    World other(world.domain(),
+                "  - { topic: keyed, serve: transient_local }\n  - { topic: '*', serve: never }\n",
+                "");
+    observed.add_events(world.daemon().lines());
+    world.stop_daemon();
+    make_members(world, other);
+    world.start_daemon();
+    observed.run("sync --timeout 100ms");
+    other.start_daemon();
+    observed.run("sync --timeout 30s");
+    observed.run("status");
     run(Stage::stopping);
     observed.add(fmt::format("exit `the daemon` {}",
                              world.daemon().wait(patience).value_or(test::Ended{}).status));

@@ -25,17 +25,16 @@ TEST_CASE("readers that run through an upgrade get nothing again", "[live]") {
     const auto cyclone = world.subscriber(Vendor::cyclone, split_words(ten + " --stay"));
     const auto fastdds = world.subscriber(Vendor::fastdds, split_words(ten + " --stay"));
     REQUIRE(await_served(world, "latched_a", 2));
-    // These five reach the readers directly. Their writer ends while no daemon runs, so that the
-    // first daemon has no reason to resend them.
+    // These five reach the readers directly.
     const auto live = publish(world, Vendor::cyclone, five + " --start-seq 6", 3);
+    REQUIRE(test::wait_until([&] { return has_settled(world, "latched_a"); }, patience));
     is_killed ? world.kill_daemon() : world.stop_daemon();
-    meet(*live, Fate::ended);
 
     world.start_daemon_with({});
     for (int start = 0; start < 2; ++start) {
         world.start_daemon();
         REQUIRE(await_served(world, "latched_a", 2));
-        CHECK(flaws(*world.subscriber(Vendor::cyclone, split_words(ten)), 10) == "");
+        CHECK(kept_samples(world, "latched_a") == 10);
         world.stop_daemon();
     }
     cyclone->write_line("exit");

@@ -48,7 +48,6 @@ class LocalStore {
     // False while the topic is damaged or in memory: samples can then vanish without a delete.
     [[nodiscard]] bool is_reliable(const std::string& topic) const;
 
-    // Null if the daemon does not list its pins.
     [[nodiscard]] const FeedPins& pins() const { return feed_.pins; }
 
     Result<Daemon::State> get(const std::string& topic);

@@ -20,7 +20,7 @@ class PinRecord {
     // The head was read anew, so the list may have changed too.
     void read_again();
 
-    // The pins of both the stream and the store are known. That is enough to restore.
+    // The stream's pins are known. That is enough to restore.
     [[nodiscard]] bool is_known() const { return is_read_ && ownership_.has_head(); }
     [[nodiscard]] bool may_write(MonoTime now) const {
         return is_known() && ownership_.is_owner() && now >= write_due_;
