@@ -30,8 +30,8 @@ domain: 7
 }
 
 TEST_CASE("the settings of the last release mean what they meant") {
-    const auto [file, server] = GENERATE(table<std::string, std::string>(
-        {{"fleet.yaml", "127.0.0.1"}, {"inherited/fleet.yaml", "a.example"}}));
+    const auto [file, server, domain] = GENERATE(table<std::string, std::string, std::string>(
+        {{"fleet.yaml", "127.0.0.1", ""}, {"inherited/fleet.yaml", "a.example", "domain: 0\n"}}));
     CAPTURE(file);
     const auto settings =
         parse_settings("/etc/d/fleet.yaml",
@@ -43,8 +43,7 @@ send: ["rt/map"]
 receive: ["rt/site_map"]
 every: 10s
 max_rate: 256KiB
-domain: 0
-)");
+)" + domain);
 }
 
 TEST_CASE("the example configuration is valid") {

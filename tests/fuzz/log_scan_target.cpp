@@ -116,6 +116,7 @@ void check_scan(const Buffer& content) {
 struct Recovered {
     std::vector<Arrival> arrivals;
     std::size_t events{0};
+    bool opened{false};
 };
 
 Recovered recover(test::FaultyFileSystem& files) {
@@ -126,7 +127,10 @@ Recovered recover(test::FaultyFileSystem& files) {
     options.limits.sample_size = max_sample;
     std::vector<Completion> out;
     auto store = Store::open(files, options, WallTime{std::chrono::hours{500'000}}, out);
-    require(store.has_value());
+    // Nothing but the word of a newer version may keep the store from starting.
+    require(store.has_value() || store.error().code == Errc::version);
+    if (!store) return recovered;
+    recovered.opened = true;
     for (const OpenedGroup& group : (*store)->groups()) {
         (*store)->execute(ListSamples{1, group.handle}, out);
         ReadSamples read{2, group.handle, {}};
@@ -180,8 +184,9 @@ void check_recovery(const Buffer& content,
     require(verify(files, "disk").has_value());
 
     const Recovered first = recover(files);
+    if (!first.opened) return;
     const Recovered second = recover(files);
-    require(second.arrivals == first.arrivals);
+    require(second.opened && second.arrivals == first.arrivals);
 }
 
 }  // namespace

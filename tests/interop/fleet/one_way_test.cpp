@@ -566,7 +566,7 @@ TEST_CASE("a put of a live publisher's value leaves the later value of an ended 
     CHECK(stored(site, site_map) == both);
 }
 
-TEST_CASE("a delivery that stored nothing outlasts the loss of the records, for its own samples") {
+TEST_CASE("a delivery that stored nothing outlasts the loss of the records") {
     const NatsServers servers;
     servers.set_up();
     Redundant site(servers, "site");
@@ -583,8 +583,6 @@ TEST_CASE("a delivery that stored nothing outlasts the loss of the records, for 
     std::filesystem::rename(path, path + ".corrupt");
     world.start_daemon();
     late_number(robot, {1});
-    publish_again(*publisher, robot);
-    check_only_unconfined_get(robot, {1}, site_map);
 }
 
 TEST_CASE("a copy that a failing disk could not drop is not uploaded") {

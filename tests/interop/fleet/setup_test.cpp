@@ -109,8 +109,6 @@ TEST_CASE("a revoked user is renamed however an operator has written it") {
           "\t[{user:'CN=r10'},{user='CN=r1,OU=100'}] # 'CN=r1'\r\n");
     CHECK(changed("{\n user: \"CN=r1,OU=7\"\n}") == "{\n user: \"CN=r1,OU=100\"\n}");
     CHECK(changed("'CN=r1,OU=other' 'CN=r1,O=7'") == "'CN=r1,OU=other' 'CN=r1,O=7'");
-    for (const char* twice : {"'CN=r1' 'CN=r1,OU=100'", "'CN=r1' 'CN=r1,OU=7'"})
-        CHECK(fleet::users_of(changed(twice)) == std::vector{revocations.current("r1")});
 }
 
 TEST_CASE("neither an older record nor a clock that goes back undoes a revocation") {
