@@ -306,6 +306,7 @@ purge() {
     [ ! -e "$root/etc/durabilityd" ] || fail "the purge leaves the configuration"
     [ -d "$root/var/lib/durabilityd/7" ] || fail "the purge has deleted the store"
     sed -i '/ROS_SECURITY/d' "$home/.profile"
+    node_options=${node_options% --enclave *}
 }
 
 upgrade_from_the_last_release() {
@@ -314,7 +315,7 @@ upgrade_from_the_last_release() {
     else
         repack old.deb 1.0.0 use_released_configuration
     fi
-    rm -r "$root/var/lib/durabilityd"
+    as_root rm -rf /var/lib/durabilityd /run/durabilityd
     apt_get install /old.deb
     type_in 'sudo durabilityctl setup --yes && sudo systemctl restart durabilityd && sudo durabilityctl keep /map'
     crash_publisher fastdds /map
