@@ -67,8 +67,7 @@ std::string fleet_command(std::string_view verb, std::string_view operand) {
 }
 
 std::string cited(const std::string& command) {
-    const std::string fitted = command;
-    return fitted.find('\'') == std::string::npos ? fmt::format("'{}'", fitted) : fitted;
+    return command.find('\'') == std::string::npos ? fmt::format("'{}'", command) : command;
 }
 
 std::string yaml_quoted(std::string_view text) {
