@@ -58,6 +58,10 @@ using Findings = std::vector<Finding>;
 
 [[nodiscard]] Findings judge(const Scenario& scenario, const Outcome& outcome);
 
+// Whether the reader ends with a newer value, or a fuller log, than its writers alone have given
+// it.
+[[nodiscard]] bool is_better_off(const Model& model, std::size_t reader);
+
 // The parts of judge().
 void judge_reader(const Model& model, std::size_t reader, Findings& findings);
 void judge_duplicates(const Model& model, std::size_t reader, Findings& findings);

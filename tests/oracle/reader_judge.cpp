@@ -50,6 +50,20 @@ class ReaderJudge {
         }
     }
 
+    // After judge().
+    [[nodiscard]] bool is_better_off() const {
+        const auto is_newer = [](const auto& entry) {
+            const State& state = entry.second;
+            return state.last && (!state.direct || rank(*state.last) > rank(*state.direct));
+        };
+        const auto fills_log = [this](const Sample& sample) {
+            return is_log() && model_.is_value(sample.operation) &&
+                   !is_sent_directly(sample.operation);
+        };
+        return std::ranges::any_of(states_, is_newer) ||
+               std::ranges::any_of(record_.samples, fills_log);
+    }
+
   private:
     struct State {
         std::optional<Sample> last;       // that the reader accepted
@@ -1189,6 +1203,13 @@ class ReaderJudge {
 };
 
 }  // namespace
+
+bool is_better_off(const Model& model, std::size_t reader) {
+    Findings findings;
+    ReaderJudge judge(model, reader, findings);
+    judge.judge();
+    return judge.is_better_off();
+}
 
 void judge_reader(const Model& model, std::size_t reader, Findings& findings) {
     ReaderJudge(model, reader, findings).judge();

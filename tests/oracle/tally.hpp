@@ -22,13 +22,15 @@ class Tally {
         EventCount with_duplicates{};
     };
 
-    void add(const Scenario& scenario, const Findings& findings);
+    void add(const Scenario& scenario, const Outcome& outcome, const Findings& findings);
 
     [[nodiscard]] std::size_t scenarios() const { return scenarios_; }
     [[nodiscard]] const Counts& counts() const { return counts_; }
     // The readers that started before the first writer, and the others.
     [[nodiscard]] const Readers& present() const { return present_; }
     [[nodiscard]] const Readers& late() const { return late_; }
+    // The readers that end better off than without the daemon.
+    [[nodiscard]] std::size_t better_off() const { return better_off_; }
     [[nodiscard]] std::string table() const;
 
   private:
@@ -36,6 +38,8 @@ class Tally {
 
     Counts counts_;
     std::size_t scenarios_{0};
+    std::size_t better_off_{0};
+    std::size_t worse_off_{0};
     Readers present_;
     Readers late_;
 };

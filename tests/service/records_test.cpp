@@ -92,7 +92,7 @@ TEST_CASE("what the readers of a process have had comes back as it was written")
     const Guid one{prefix(3), EntityId{0x104}};
     const Guid other{prefix(3), EntityId{0x204}};
     const Guid of_another_participant{prefix(4), EntityId{0x104}};
-    std::map<Guid, Covered> readers;
+    std::map<Guid, Progress> readers;
     readers[one].come(5);
     readers[other].come(~0ULL - 1);
     readers[other].is_begun = true;
@@ -102,20 +102,20 @@ TEST_CASE("what the readers of a process have had comes back as it was written")
     readers[of_another_participant].come(100);
     readers[of_another_participant].miss_only({{3, 5}, {9, 9}});
     readers[of_another_participant].go(60);
-    const Buffer key = covered_key(EntityId{0x203}, prefix(3));
+    const Buffer key = progress_key(EntityId{0x203}, prefix(3));
     const Buffer bytes = encode(prefix(3), readers);
-    const auto back = decode_covered(key, bytes);
+    const auto back = decode_progress(key, bytes);
     REQUIRE(back.has_value());
     CHECK(back->replay_writer == EntityId{0x203});
     CHECK(back->process == prefix(3));
     CHECK(back->readers == readers);
-    CHECK_FALSE(decode_covered(key, ByteView(bytes).first(bytes.size() - 1)).has_value());
-    CHECK_FALSE(decode_covered(numbers_key(EntityId{0x203}, prefix(3)), bytes).has_value());
-    CHECK(decode_covered(key, {})->readers.empty());
+    CHECK_FALSE(decode_progress(key, ByteView(bytes).first(bytes.size() - 1)).has_value());
+    CHECK_FALSE(decode_progress(numbers_key(EntityId{0x203}, prefix(3)), bytes).has_value());
+    CHECK(decode_progress(key, {})->readers.empty());
 }
 
 TEST_CASE("what a reader has had and what it misses go together") {
-    Covered reader;
+    Progress reader;
     CHECK(reader.missing.empty());
     CHECK(reader.until == 0);
     // A new reader misses everything.
@@ -144,7 +144,7 @@ TEST_CASE("what a reader has had and what it misses go together") {
 }
 
 TEST_CASE("what was sent counts as acknowledged once it is not missing, also after a restart") {
-    Covered reader;
+    Progress reader;
     reader.come(20);
     reader.send({{3, 8}, {12, 20}});
     reader.miss_only({{15, 20}});
@@ -161,17 +161,17 @@ TEST_CASE("what was sent counts as acknowledged once it is not missing, also aft
     REQUIRE(both.readers.size() == 1);
     CHECK(both.readers.at({}).acknowledged == reader.acknowledged);
     CHECK(both.readers.at({}).autodisposing == reader.autodisposing);
-    CHECK_FALSE(decode_covered(key, value));
+    CHECK_FALSE(decode_progress(key, value));
 }
 
 TEST_CASE("of many holes the last ones are taken for one") {
     std::vector<ArrivalRange> holes;
     for (Arrival arrival = 2; arrival <= 400; arrival += 2)
         append(holes, arrival);
-    Covered reader;
+    Progress reader;
     reader.come(1'000);
     reader.miss_only(ArrivalSet(holes));
-    REQUIRE(reader.missing.ranges().size() == Covered::most_missing);
+    REQUIRE(reader.missing.ranges().size() == Progress::most_missing);
     CHECK(reader.missing.ranges().front() == ArrivalRange{2, 2});
     CHECK(reader.missing.ranges().back() == ArrivalRange{128, 400});
 }
@@ -271,8 +271,8 @@ TEST_CASE("record keys of different things differ") {
                                 entity_key(Side::ingest, "a"),
                                 entity_key(Side::replay, "a"),
                                 entity_key(Side::ingest, "b"),
-                                covered_key(EntityId{1}, prefix(1)),
-                                covered_key(EntityId{2}, prefix(1)),
+                                progress_key(EntityId{1}, prefix(1)),
+                                progress_key(EntityId{2}, prefix(1)),
                                 numbers_key(EntityId{1}, prefix(1)),
                                 numbers_key(EntityId{1}, prefix(2)),
                                 numbers_key(EntityId{2}, prefix(1))};

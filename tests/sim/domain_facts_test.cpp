@@ -40,7 +40,6 @@ TEST_CASE("the facts of a live writer follow from its vendor and durability") {
     CHECK(facts.writer_state(group, source, reader).is_live);
     const Window window = facts.window(writer, reader);
     CHECK(window.may_drop != serves_history);
-    CHECK(window.competes == serves_history);
     CHECK(window.if_responsive == 200ms);
     reader.was_cut_off = true;
     CHECK(facts.window(writer, reader).if_responsive == 15s);
@@ -50,7 +49,6 @@ TEST_CASE("the facts of a live writer follow from its vendor and durability") {
     const WriterState ended = facts.writer_state(group, source, reader);
     CHECK(ended.has_ended);
     CHECK(ended.is_heard);
-    CHECK_FALSE(ended.ended_unseen.has_value());
 }
 
 }  // namespace domain_facts_test

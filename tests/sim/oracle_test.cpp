@@ -51,10 +51,29 @@ void print_shrunk(const oracle::Scenario& scenario,
 }
 
 // Plays and judges the scenario, and prints what the switches ask for.
-oracle::Findings examine(const oracle::Scenario& scenario, const Enclaves& enclaves) {
+oracle::Findings examine(const oracle::Scenario& scenario,
+                         const Enclaves& enclaves,
+                         oracle::Tally& tally) {
     if (is_set("DURABILITYD_SIM_TEXT")) fmt::print("{}\n", oracle::to_text(scenario));
     const oracle::Outcome outcome = play_scenario(scenario, enclaves);
     oracle::Findings findings = oracle::judge(scenario, outcome);
+    tally.add(scenario, outcome, findings);
+    if (is_set("DEVLOG")) {                                // DEV
+        std::set<std::tuple<int, std::size_t, int>> seen;  // DEV
+        for (const auto& f : findings)                     // DEV
+            if (f.reader && f.flaw <= Flaw::duplicate &&
+                seen.emplace(int(f.flaw), *f.reader, int(f.cause)).second)  // DEV
+                fmt::print("DEV\t{}\t{}\t{}\t{}\t{}\t{}\t{}\n",
+                           scenario.seed,
+                           *f.reader,
+                           oracle::name(f.flaw),
+                           oracle::name(f.cause),
+                           scenario.topic.is_by_source ? "bysrc" : "-",
+                           scenario.topic.depth == 0 && scenario.readers[*f.reader].depth == 0
+                               ? "log"
+                               : "-",
+                           int(scenario.readers[*f.reader].vendor));  // DEV
+    }                                                                 // DEV
     if (is_set("DURABILITYD_SIM_SEED") || is_set("DURABILITYD_SIM_FILE"))
         fmt::print("{}", oracle::trace(scenario, outcome, findings));
     const auto gravest = std::ranges::min_element(findings, {}, [](const oracle::Finding& one) {
@@ -71,9 +90,7 @@ oracle::Tally play_seeds(std::uint64_t usual, const auto& vary) {
     oracle::Tally tally;
     run_schedules(usual, [&](std::uint64_t seed) {
         const oracle::Scenario scenario = vary(oracle::generate(seed, oracle::Stage::simulator));
-        const oracle::Findings findings = examine(scenario, enclaves);
-        tally.add(scenario, findings);
-        return oracle::faults(findings);
+        return oracle::faults(examine(scenario, enclaves, tally));
     });
     fmt::print("{}", tally.table());
     return tally;
@@ -128,7 +145,8 @@ bool exceeds_a_ceiling(const Tampering& tampering) {
     oracle::Tally tally;
     for (std::uint64_t seed = 1; seed <= 200; ++seed) {
         const oracle::Scenario scenario = oracle::generate(seed, oracle::Stage::simulator);
-        tally.add(scenario, oracle::judge(scenario, play_scenario(scenario, enclaves, tampering)));
+        const oracle::Outcome outcome = play_scenario(scenario, enclaves, tampering);
+        tally.add(scenario, outcome, oracle::judge(scenario, outcome));
         if (!oracle::above_ceilings(tally).empty()) return true;
     }
     return false;
@@ -180,9 +198,11 @@ TEST_CASE("oracle: no written-out scenario has a fault", "[oracle][named]") {
     const Enclaves enclaves;
     const std::set<std::filesystem::path> files = chosen_files();
     REQUIRE_FALSE(files.empty());
+    oracle::Tally tally;
     for (const std::filesystem::path& file : files) {
         INFO("DURABILITYD_SIM_FILE=" << file.string());
-        CHECK(oracle::faults(examine(oracle::parse_scenario(content_of(file)), enclaves)) == "");
+        CHECK(oracle::faults(examine(oracle::parse_scenario(content_of(file)), enclaves, tally)) ==
+              "");
     }
 }
 

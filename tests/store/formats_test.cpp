@@ -153,13 +153,13 @@ TEST_CASE("a store of format 5 opens with its disposes, its loss and its reader'
     CHECK(sources.of(kept.back().writer).autodisposed_at.value == 3);
     CHECK(sources.of(kept.back().writer).seen_clock == WriterClock::synchronized);
     CHECK(std::ranges::any_of(world.store->records(RecordKind::readers), [](const Record& record) {
-        const auto process = service::decode_covered(record.key, record.value);
+        const auto process = service::decode_progress(record.key, record.value);
         return process && std::ranges::any_of(process->readers, [](const auto& reader) {
                    return reader.second.unordered_after.has_value();
                });
     }));
     CHECK(std::ranges::any_of(world.store->records(RecordKind::readers), [](const Record& record) {
-        const auto process = service::decode_covered(record.key, record.value);
+        const auto process = service::decode_progress(record.key, record.value);
         return process && std::ranges::any_of(process->readers, [](const auto& reader) {
                    return reader.second.unconfirmed.size() == 1;
                });

@@ -12,24 +12,21 @@
 namespace durability::service {
 namespace {
 
-// Of a reader in a record of covered_key().
+// Of a reader in a record of progress_key().
 constexpr std::uint8_t flag_begun = 1;
 constexpr std::uint8_t flag_prefix = 2;  // its own follows: it is of another participant
-constexpr std::uint8_t flag_unordered = 4;
-constexpr std::uint8_t flag_unconfirmed = 8;
-// Two members of Covered are stored as unconfirmed sources that no writer can be.
-constexpr Guid unordered_through_key{{}, {0xffffffff}};
-constexpr Guid unordered_series_key{{}, {0xfffffffe}};
+constexpr std::uint8_t flag_crossed = 4;
+constexpr std::uint8_t flag_entries = 8;
+constexpr std::size_t most_entries = 16;
+constexpr Guid vetoed_key{{}, {0xfffffffd}};
 
-Covered::Unconfirmed stored_sources(const Covered& covered) {
-    Covered::Unconfirmed sources = covered.unconfirmed;
-    if (covered.unordered_through != store::max_arrival &&
-        sources.size() < Covered::most_unconfirmed)
-        sources[unordered_through_key] = covered.unordered_through;
-    if (covered.unordered_series != SeriesFilter::any() &&
-        sources.size() < Covered::most_unconfirmed)
-        sources[unordered_series_key] = covered.unordered_series.bits;
-    return sources;
+// The members of Progress that are stored as entries with a GUID and an arrival.
+std::map<Guid, Arrival> entries_of(const Guid& reader, const Progress& progress) {
+    std::map<Guid, Arrival> entries{{Guid{}, progress.join.lacks_after},
+                                    {reader, progress.reached},
+                                    {vetoed_key, progress.is_vetoed ? 0 : store::max_arrival}};
+    std::erase_if(entries, [](const auto& entry) { return entry.second == store::max_arrival; });
+    return entries;
 }
 // No machine has more; a record that claims so is not ours.
 constexpr std::size_t max_addresses = 4'096;
@@ -165,7 +162,7 @@ Buffer entity_key(Side side, std::string_view description) {
 Buffer numbers_key(EntityId replay_writer, const GuidPrefix& process) {
     return process_key(letter_of(store::RecordType::numbers), replay_writer, process);
 }
-Buffer covered_key(EntityId replay_writer, const GuidPrefix& process) {
+Buffer progress_key(EntityId replay_writer, const GuidPrefix& process) {
     return process_key(letter_of(store::RecordType::progress), replay_writer, process);
 }
 
@@ -267,32 +264,32 @@ std::optional<Reserved> decode_reserved(ByteView bytes) {
     return finished(in, reserved);
 }
 
-Buffer encode(const GuidPrefix& process, const std::map<Guid, Covered>& readers) {
+Buffer encode(const GuidPrefix& process, const std::map<Guid, Progress>& readers) {
     Buffer bytes;
     ByteWriter out(bytes);
-    for (const auto& [reader, covered] : readers) {
+    for (const auto& [reader, progress] : readers) {
         const bool is_apart = reader.prefix != process;
-        const Covered::Unconfirmed sources = stored_sources(covered);
+        const bool is_crossed = progress.join.crossed_after != store::max_arrival;
+        const std::map<Guid, Arrival> entries = entries_of(reader, progress);
         out.u32(reader.entity.value);
-        out.u8((covered.is_begun ? flag_begun : 0) | (is_apart ? flag_prefix : 0) |
-               (covered.unordered_after ? flag_unordered : 0) |
-               (sources.empty() ? 0 : flag_unconfirmed));
+        out.u8((progress.is_begun ? flag_begun : 0) | (is_apart ? flag_prefix : 0) |
+               (is_crossed ? flag_crossed : 0) | (entries.empty() ? 0 : flag_entries));
         if (is_apart) out.bytes(reader.prefix.octets);
-        if (covered.unordered_after) out.u64(*covered.unordered_after);
-        if (!sources.empty()) out.varint(sources.size());
-        for (const auto& [source, after] : sources) {
-            out.bytes(source.prefix.octets);
-            out.u32(source.entity.value);
-            out.u64(after);
+        if (is_crossed) out.u64(progress.join.crossed_after);
+        if (!entries.empty()) out.varint(entries.size());
+        for (const auto& [guid, arrival] : entries) {
+            out.bytes(guid.prefix.octets);
+            out.u32(guid.entity.value);
+            out.u64(arrival);
         }
-        out.u64(covered.until);
-        write_arrivals(out, covered.missing);
+        out.u64(progress.until);
+        write_arrivals(out, progress.missing);
     }
     return bytes;
 }
 
-std::optional<ProcessCovered> decode_covered(ByteView key, ByteView bytes) {
-    ProcessCovered result;
+std::optional<ProcessProgress> decode_progress(ByteView key, ByteView bytes) {
+    ProcessProgress result;
     if (!read_process_key(
             key, letter_of(store::RecordType::progress), result.replay_writer, result.process))
         return std::nullopt;
@@ -301,36 +298,35 @@ std::optional<ProcessCovered> decode_covered(ByteView key, ByteView bytes) {
         Guid reader{result.process, EntityId{in.u32()}};
         const std::uint8_t flags = in.u8();
         if ((flags & flag_prefix) != 0) reader.prefix.octets = in.octets<12>();
-        Covered& covered = result.readers[reader];
-        covered.is_begun = (flags & flag_begun) != 0;
-        if ((flags & flag_unordered) != 0) covered.unordered_after = in.u64();
-        const std::uint64_t sources = (flags & flag_unconfirmed) != 0 ? in.varint() : 0;
-        if (sources > Covered::most_unconfirmed) return std::nullopt;
-        for (std::uint64_t i = 0; i < sources; ++i) {
-            const Guid source{{in.octets<12>()}, EntityId{in.u32()}};
-            covered.unconfirmed[source] = in.u64();
+        Progress& progress = result.readers[reader];
+        progress.is_begun = (flags & flag_begun) != 0;
+        if ((flags & flag_crossed) != 0) progress.join.crossed_after = in.u64();
+        const std::uint64_t entries = (flags & flag_entries) != 0 ? in.varint() : 0;
+        if (entries > most_entries) return std::nullopt;
+        for (std::uint64_t i = 0; i < entries; ++i) {
+            const Guid guid{{in.octets<12>()}, EntityId{in.u32()}};
+            const Arrival arrival = in.u64();
+            if (guid == Guid{}) progress.join.lacks_after = arrival;
+            if (guid == reader) progress.reached = arrival;
+            if (guid == vetoed_key) progress.is_vetoed = true;
         }
-        if (const auto bound = covered.unconfirmed.extract(unordered_through_key))
-            covered.unordered_through = bound.mapped();
-        if (const auto series = covered.unconfirmed.extract(unordered_series_key))
-            covered.unordered_series = {series.mapped()};
-        covered.until = in.u64();
-        if (flags > (flag_begun | flag_prefix | flag_unordered | flag_unconfirmed) ||
-            !read_arrivals(in, Covered::most_missing, covered.until, covered.missing))
+        progress.until = in.u64();
+        if (flags > (flag_begun | flag_prefix | flag_crossed | flag_entries) ||
+            !read_arrivals(in, Progress::most_missing, progress.until, progress.missing))
             return std::nullopt;
     }
     return finished(in, std::move(result));
 }
 
-Buffer encode_acknowledged(const std::map<Guid, Covered>& readers) {
+Buffer encode_acknowledged(const std::map<Guid, Progress>& readers) {
     Buffer bytes;
     ByteWriter out(bytes);
-    for (const auto& [reader, covered] : readers) {
-        if (covered.acknowledged.empty() && covered.autodisposing.empty()) continue;
+    for (const auto& [reader, progress] : readers) {
+        if (progress.acknowledged.empty() && progress.autodisposing.empty()) continue;
         const std::size_t start = bytes.size();
         out.bytes(to_octets(reader));
-        write_arrivals(out, covered.acknowledged);
-        for (const auto& [writer, after] : covered.autodisposing) {
+        write_arrivals(out, progress.acknowledged);
+        for (const auto& [writer, after] : progress.autodisposing) {
             out.bytes(to_octets(writer));
             write_arrivals(out, {{after + 1, after + 1}});
         }
@@ -339,17 +335,17 @@ Buffer encode_acknowledged(const std::map<Guid, Covered>& readers) {
     return bytes;
 }
 
-std::optional<ProcessCovered> decode_acknowledged(ByteView key, ByteView bytes) {
-    ProcessCovered result;
+std::optional<ProcessProgress> decode_acknowledged(ByteView key, ByteView bytes) {
+    ProcessProgress result;
     if (!read_process_key(
             key, letter_of(store::RecordType::acknowledged), result.replay_writer, result.process))
         return std::nullopt;
     ByteReader in(bytes);
-    Covered* reader = nullptr;
+    Progress* reader = nullptr;
     while (in.ok() && in.remaining() > 0) {
         const Guid guid = guid_from_octets(in.octets<16>());
         ArrivalSet arrivals;
-        if (!read_arrivals(in, Covered::most_acknowledged, store::max_arrival - 1, arrivals))
+        if (!read_arrivals(in, Progress::most_acknowledged, store::max_arrival - 1, arrivals))
             return std::nullopt;
         if (guid.entity.is_writer()) {
             if (reader == nullptr || arrivals.ranges().size() != 1) return std::nullopt;

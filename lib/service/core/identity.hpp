@@ -11,7 +11,7 @@
 #include "model/sample.hpp"
 #include "model/sequence_number.hpp"
 #include "rtps/replay_numbers.hpp"
-#include "service/core/covered.hpp"
+#include "service/core/progress.hpp"
 #include "store/api/record_schema.hpp"
 
 #include <array>
@@ -67,10 +67,10 @@ struct ProcessNumbers {
 
 // Likewise, what each of its readers has had. In a record of its own: it changes often, and the
 // meaning of numbers can be long.
-struct ProcessCovered {
+struct ProcessProgress {
     EntityId replay_writer;
     GuidPrefix process;
-    std::map<Guid, Covered> readers;
+    std::map<Guid, Progress> readers;
 };
 
 // The one octet a record's key begins with, for kinds that hold more than one thing.
@@ -85,8 +85,8 @@ struct ProcessCovered {
 [[nodiscard]] Buffer machine_key();
 // Names an endpoint of ours across runs; `description` is what makes it that endpoint.
 [[nodiscard]] Buffer entity_key(Side side, std::string_view description);
-[[nodiscard]] Buffer covered_key(EntityId replay_writer, const GuidPrefix& process);
-// Covered::acknowledged has a record of its own.
+[[nodiscard]] Buffer progress_key(EntityId replay_writer, const GuidPrefix& process);
+// Progress::acknowledged has a record of its own.
 [[nodiscard]] Buffer acknowledged_key(EntityId replay_writer, const GuidPrefix& process);
 [[nodiscard]] Buffer numbers_key(EntityId replay_writer, const GuidPrefix& process);
 // What this daemon has told others of a participant (precedence.hpp).
@@ -117,7 +117,7 @@ struct PeerRoute {
 
 [[nodiscard]] Buffer encode(const ParticipantIdentity& identity);
 [[nodiscard]] Buffer encode(const Reserved& reserved);
-[[nodiscard]] Buffer encode(const GuidPrefix& process, const std::map<Guid, Covered>& readers);
+[[nodiscard]] Buffer encode(const GuidPrefix& process, const std::map<Guid, Progress>& readers);
 [[nodiscard]] Buffer encode(EntityId id);
 // The first takes only the IPv4 addresses, the second only the IPv6 addresses.
 [[nodiscard]] Buffer encode(std::span<const IpAddress> addresses);
@@ -134,9 +134,9 @@ void append_ipv6_addresses(ByteView bytes, std::vector<IpAddress>& addresses);
 [[nodiscard]] std::optional<std::vector<IpAddress>> decode_addresses(ByteView bytes);
 // From both parts of the record: the key names writer and process.
 [[nodiscard]] std::optional<ProcessNumbers> decode_numbers(ByteView key, ByteView bytes);
-[[nodiscard]] std::optional<ProcessCovered> decode_covered(ByteView key, ByteView bytes);
-// Both concern only Covered::acknowledged and Covered::autodisposing.
-[[nodiscard]] Buffer encode_acknowledged(const std::map<Guid, Covered>& readers);
-[[nodiscard]] std::optional<ProcessCovered> decode_acknowledged(ByteView key, ByteView bytes);
+[[nodiscard]] std::optional<ProcessProgress> decode_progress(ByteView key, ByteView bytes);
+// Both concern only Progress::acknowledged and Progress::autodisposing.
+[[nodiscard]] Buffer encode_acknowledged(const std::map<Guid, Progress>& readers);
+[[nodiscard]] std::optional<ProcessProgress> decode_acknowledged(ByteView key, ByteView bytes);
 
 }  // namespace durability::service

@@ -39,7 +39,6 @@ struct PublisherLife {
     // When a remote publisher last answered a probe only after an outage. min(): never.
     MonoTime returned{MonoTime::min()};
     MonoTime removed{MonoTime::max()};  // when the daemon last learned of a writer's end
-    bool has_ended_unheard{false};      // see EndedWriter::is_unheard
 };
 
 }  // namespace durability::service

@@ -14,7 +14,7 @@
 #include "model/publisher.hpp"
 #include "service/core/coherent_sets.hpp"
 #include "service/core/first_samples.hpp"
-#include "service/core/missed_samples.hpp"
+#include "service/core/gaps.hpp"
 #include "service/core/relayed_samples.hpp"
 #include "service/core/restart_loop.hpp"
 #include "service/core/sample_pace.hpp"
@@ -179,7 +179,7 @@ struct ServedGroup {
     std::uint64_t resent{0};    // of these, samples that their reader may have had already
     // By source writer: the last sample above sample_limit() that never reached the store.
     std::map<Guid, SequenceNumber> oversized;
-    MissedSamples missed;
+    Gaps gaps;
     RestartLoop restarts;  // written by SourceTable
     // Late readers wait until then, because samples wait for their ruling. Set by OwnerWatch.
     MonoTime undecided_until{MonoTime::min()};

@@ -170,14 +170,9 @@ void SourceTable::on_stayed(const Guid& source) {
     if (contains(source)) lives_.at(source).absent_endpoint = {};
 }
 
-void SourceTable::remove_writer(ServedGroup& group,
-                                const Guid& writer,
-                                MonoTime now,
-                                bool is_unheard) {
-    if (const auto life = lives_.find(group.writers.at(writer).source); life != lives_.end()) {
+void SourceTable::remove_writer(ServedGroup& group, const Guid& writer, MonoTime now) {
+    if (const auto life = lives_.find(group.writers.at(writer).source); life != lives_.end())
         life->second.removed = now;
-        life->second.has_ended_unheard = is_unheard;
-    }
     release_writer(group, writer);
     if (group.policy.is_cover()) changes_.topics.insert(group.meta.key.topic);
     if (group.writers.empty()) group.unpublished_since = now;

@@ -68,10 +68,7 @@ class SourceTable {
     // was there in the daemon's last run, or has that endpoint's database.
     void on_stayed(const Guid& source);
     // Discovery has lost the writer. Its source may live on as another endpoint.
-    void remove_writer(ServedGroup& group,
-                       const Guid& writer,
-                       MonoTime now,
-                       bool is_unheard = false);
+    void remove_writer(ServedGroup& group, const Guid& writer, MonoTime now);
     // The group no longer records this writer, or any of its writers. They have not ended.
     void release_writer(ServedGroup& group, const Guid& writer);
     void release_writers(ServedGroup& group);

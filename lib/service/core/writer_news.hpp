@@ -43,7 +43,6 @@ struct EndedWriter {
     std::optional<SequenceNumber> disposes_after{};
     bool relies_on_service{false};  // see discovery/meeting.hpp
     bool is_unheard{false};         // see has_all_samples()
-    bool is_empty{false};           // the writer has said that it has no sample, and has sent none
     discovery::Location location{};
 };
 

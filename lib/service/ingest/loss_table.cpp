@@ -137,7 +137,7 @@ void LossTable::add_missed(ServedGroup& group, const Loss& loss, Now now) const 
     const bool is_of_earlier_boot =
         publisher.is_of_earlier_boot || age < Duration{} || age > now.mono.time_since_epoch();
     if (!(is_merged_miss || loss.is_gap()) || is_of_earlier_boot) return;
-    group.missed.add(
+    group.gaps.add(
         {{loss.writer, loss.last}, {now.mono - age, now.wall - age}, publisher.location});
 }
 

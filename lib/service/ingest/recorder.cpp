@@ -220,7 +220,7 @@ void Recorder::skip(ServedGroup& group,
         (loss && loss->cause == Loss::Cause::before_match) || last == range.number;
     if (is_unreplaced && !range.too_large && !group.is_outranked(source) &&
         !group.policy.is_cover())
-        group.missed.add({{source.source, range.number}, noticed, source.location});
+        group.gaps.add({{source.source, range.number}, noticed, source.location});
     if (range.too_large || (loss && loss->cause == Loss::Cause::short_history &&
                             group.meta.contract.history == ContractHistory::keep_all))
         unstored_.insert(range.writer);
@@ -242,7 +242,7 @@ void Recorder::review_matches(Now now) {
         const SourceWriter& source = group->writers.at(gap.writer);
         if (!gap.is_counted) losses_.add(*group, source, gap.loss, gap.later, gap.noticed);
         if (!group->is_outranked(source))
-            group->missed.add({{source.source, gap.loss.last}, gap.noticed, source.location});
+            group->gaps.add({{source.source, gap.loss.last}, gap.noticed, source.location});
     }
 }
 
@@ -273,7 +273,7 @@ void Recorder::take_copy(ServedGroup& group, rtps::ReceivedSample& sample, Now n
     if (const Timestamp written = verdict.meta.source_timestamp;
         written.valid() && std::chrono::abs(now.wall - to_wall_time(written)) <= clock_tolerance)
         publishers_.sources().on_clock(source, WriterClock::synchronized);
-    group.missed.on_copy(verdict.meta.id);
+    group.gaps.on_copy(verdict.meta.id);
     if (is_newest) publishers_.on_sample(group, verdict.meta, sample.payload.view(), true);
     batch_.add(group.handle,
                sample.writer,
@@ -321,7 +321,7 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
     const bool is_first = std::exchange(source.samples, source.samples + 1) == 0;
     if (is_first) {
         source.first_written = earliest_time(source, sample.meta.source_timestamp, now);
-        group.missed.forget(source.source, sample.number);
+        group.gaps.forget(source.source, sample.number);
     }
     if (const Timestamp written = sample.meta.source_timestamp; written.valid())
         source.last_stamped = now.mono - (now.wall - to_wall_time(written));

@@ -29,9 +29,9 @@ void note_missed(ServedGroup& group,
                             !group.authors.contains(writer.source) &&
                             writer.data.qos.reliability == ReliabilityKind::reliable;
     if (known.announced_last > known.received || is_unheard)
-        group.missed.add({{writer.source, std::max(known.announced_last, next(known.received))},
-                          heard,
-                          writer.location});
+        group.gaps.add({{writer.source, std::max(known.announced_last, next(known.received))},
+                        heard,
+                        writer.location});
 }
 
 EndedWriter describe_end(ServedGroup& group,
@@ -43,8 +43,6 @@ EndedWriter describe_end(ServedGroup& group,
     ended.location = writer.location;
     ended.relies_on_service = discovery::relies_on_service(writer.data);
     ended.is_unheard = !has_all_samples(writer, status);
-    ended.is_empty = status && status->heartbeat_seen &&
-                     std::max(status->announced_last, status->received) == SequenceNumber{};
     return ended;
 }
 
@@ -627,7 +625,7 @@ std::optional<EndedWriter> WriterTable::remove(const Guid& writer,
     std::set<Guid> sources = source.relayed.origins();
     sources.insert(ended.source);
     const bool ends_program = is_last_run(sources_, *group, source);
-    sources_.remove_writer(*group, writer, now.mono, ended.is_unheard);
+    sources_.remove_writer(*group, writer, now.mono);
     parts_.recorder.submit();
     if (ends_program) {
         parts_.publishers.on_end(*group, ended.source, end, last_heard);
@@ -656,7 +654,7 @@ void WriterTable::report_late_data(Now now) {
         ServedGroup* const group = context_.groups.find(exited.group);
         const SourceWriter& writer = exited.writer;
         if (group == nullptr || group->is_outranked(writer)) return;
-        group->missed.add({{writer.source, numbers.last}, now, writer.location});
+        group->gaps.add({{writer.source, numbers.last}, now, writer.location});
         Loss loss{
             .cause = Loss::Cause::writer_ended,
             .samples = static_cast<std::uint64_t>(numbers.last.value - numbers.first.value + 1),
@@ -750,7 +748,7 @@ void WriterTable::forget_numbers(ServedGroup& group, SourceWriter& source) {
     checks_.erase(writer);
     source.last_unregister = source.stored_through = source.last_skipped = {};
     source.copied_from_earlier_run = {};
-    group.missed.forget(source.source);
+    group.gaps.forget(source.source);
     parts_.losses.on_abandoned(group, source.source);
     source.has_restarted = true;
     sources_.on_restarting(source);

@@ -46,8 +46,8 @@ bool may_send_outdated(const ReaderScope& scope) {
         const auto is_sent = [&](const Guid& source) {
             const WriterState state = scope.facts.writer_state(*group, source, scope.reader);
             // Requested durability also serves in place of a writer that is only silent.
-            const bool stands_in = scope.decider().has_windows() && !state.is_foreign &&
-                                   scope.reader.settling.sender_of(source) == nullptr;
+            const bool stands_in = scope.has_windows() && !state.is_foreign &&
+                                   scope.reader.join.sender_of(source) == nullptr;
             return !state.is_withheld &&
                    (stands_in || !(state.is_live && may_keep_history(*group, source)));
         };
@@ -68,9 +68,7 @@ bool needs_writer(const ReaderScope& scope, bool may_send) {
 
 // For a confined reader: whether a writer on another host has written, or may have.
 bool has_remote_value(const ReaderScope& scope) {
-    const auto is_missed = [](const MissedSamples::Entry& entry) {
-        return !entry.location.is_local;
-    };
+    const auto is_missed = [](const Gap& entry) { return !entry.location.is_local; };
     const auto is_unheard = [&](const auto& entry) {
         return !entry.second.location.is_local &&
                scope.facts.evidence(entry.first, scope.reader, scope.now).is_unheard;
@@ -79,7 +77,7 @@ bool has_remote_value(const ReaderScope& scope) {
         const auto is_remote = [&](const Guid& source) {
             return scope.facts.writer_state(*group, source, scope.reader).is_foreign;
         };
-        return std::ranges::any_of(group->missed.all(), is_missed) ||
+        return std::ranges::any_of(group->gaps.all(), is_missed) ||
                std::ranges::any_of(group->writers, is_unheard) ||
                std::ranges::any_of(group->authors, is_remote);
     });
@@ -89,8 +87,7 @@ bool has_remote_value(const ReaderScope& scope) {
 // an outage would reach the reader before the daemon knows them.
 MonoTime link_until(const ReaderScope& scope) {
     const LateReader& reader = scope.reader;
-    const bool is_cut_off =
-        reader.settling.is_reader_silent() && !reader.location.is_on_this_machine();
+    const bool is_cut_off = reader.join.is_reader_silent() && !reader.location.is_on_this_machine();
     return is_cut_off ? after(scope.now, Timing::periodic_repair) : reader.link_settles;
 }
 
@@ -104,11 +101,11 @@ MonoTime remote_writers_until(const ReaderScope& scope) {
 // Whether the lease of a silent writer may have ended at the reader, which then has disposed its
 // instances. Only its end here, or its answer, shows how to send its values.
 bool may_have_autodisposed(const ReaderScope& scope) {
-    return std::ranges::any_of(scope.reader.settling.pairs(), [&](const auto& entry) {
+    return std::ranges::any_of(scope.reader.join.pairs(), [&](const auto& entry) {
         const auto& [writer, pair] = entry;
         return pair.traits.autodisposes && pair.answer() == Pair::Answer::none &&
                !pair.has_ended() &&
-               scope.reader.settling.autodisposing().contains(pair.traits.source) &&
+               scope.reader.join.autodisposing().contains(pair.traits.source) &&
                after(scope.evidence(writer, pair).heard, Timing::periodic_repair) < scope.now;
     });
 }
@@ -116,10 +113,10 @@ bool may_have_autodisposed(const ReaderScope& scope) {
 // Whether the reader was matched with an autodisposing writer whose end the daemon has not seen.
 // If its samples are back only as another daemon's copies, it may be live and still undiscovered.
 bool may_miss_autodisposer(const ReaderScope& scope) {
-    return std::ranges::any_of(scope.reader.settling.autodisposing(), [&](const auto& entry) {
+    return std::ranges::any_of(scope.reader.join.autodisposing(), [&](const auto& entry) {
         if (!scope.group.authors.contains(entry.first)) return false;
         const WriterState state = scope.facts.writer_state(scope.group, entry.first, scope.reader);
-        return state.has_ended && (state.is_copy || state.ended_unseen);
+        return state.has_ended && (state.is_copy || state.last_heard == MonoTime::min());
     });
 }
 
@@ -138,7 +135,7 @@ MonoTime known_writers_until(const ReaderScope& scope) {
         until =
             std::max(until, after(std::max(reader.present_since, reader.created_before), search));
     // An autodisposing writer that is only behind the reader's link must not be taken for ended.
-    if (!reader.settling.autodisposing().empty()) until = std::max(until, reader.link_settles);
+    if (!reader.join.autodisposing().empty()) until = std::max(until, reader.link_settles);
     if (may_miss_autodisposer(scope))
         until = std::max(until, after(scope.group.opened, Timing::periodic_repair));
     // A reader seems confined until its next multicast, and may have a remote writer's value, from
@@ -178,11 +175,11 @@ MonoTime new_siblings_until(const ReaderScope& scope) {
 Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_taken) {
     const LateReader& reader = scope.reader;
     const ServedGroup& group = scope.group;
-    const Reordering& order = reader.settling.round_doubts().order;
+    const Reordering& order = reader.join.round_doubts().order;
     const bool may_be_outdated = may_send_outdated(scope);
     const bool is_resend = reader.request.is_resend_only;
     const bool is_requested = reader.has_request(RequestProgress::Phase::open);
-    const bool has_lacks = !reader.settling.doubts().lacks.empty();
+    const bool has_lacks = !reader.join.doubts().lacks.empty();
 
     // Every round waits for the reader. Another daemon orders values itself, and delays its
     // acknowledgements until it has them.
@@ -191,7 +188,7 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
 
     // An application's round waits for the writers that the daemon knows.
     result.answers_until =
-        reader.settling.answers_until(scope, may_be_outdated || is_requested || !order.empty());
+        reader.join.answers_until(scope, may_be_outdated || is_requested || !order.empty());
     result.returning_until = known_writers_until(scope);
     result.probe_until = probe_until(scope);
     if (is_resend && !has_lacks && order.is_ruled_out(samples_taken)) return result;
@@ -200,8 +197,7 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
 
     // A round that may send a value also waits for undiscovered writers. The correction of an older
     // value that the daemon has sent is too urgent to wait for the reader's link.
-    const bool may_repeat = is_resend || !reader.settling.doubts().order.competing.empty();
-    const bool sends_value = may_be_outdated || (may_repeat && wants_newest(group, reader));
+    const bool sends_value = may_be_outdated || (is_resend && wants_newest(group, reader));
     if (sends_value) result.new_writers_until = new_writers_until(scope);
     if (keeps_last(reader) && !wants_newest(group, reader) && order.sent.empty())
         result.new_writers_until = announcements_until(scope);
@@ -218,7 +214,7 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
     result.publisher_until = scope.facts.hold_until(group, reader);
     // Many nodes use only the first map that they get. Crash cover withholds the map instead.
     if (may_be_outdated && is_map(group.meta.key) && keeps_one_value(group) &&
-        !group.policy.is_cover() && reader.settling.has_empty_writer(scope))
+        !group.policy.is_cover() && reader.join.has_empty_writer(scope))
         result.first_map_until = after(reader.round_began, Timing::first_map);
     result.launch_until = launch_until(scope);
     result.company_until = std::max(result.company_until, reader.siblings_until);
@@ -232,7 +228,7 @@ MonoTime probe_until(const ReaderScope& scope) {
     const bool may_overwrite =
         wants_newest(scope.group, reader) || (keeps_last(reader) && reader.request.is_resend_only);
     if (reader.location.is_on_this_machine() || !may_overwrite ||
-        !reader.settling.round_doubts().order.sent.empty())
+        !reader.join.round_doubts().order.sent.empty())
         return MonoTime::min();
     const MonoTime heard = scope.facts.last_heard(reader);
     if (reader.link_asked == MonoTime::min())

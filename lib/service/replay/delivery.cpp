@@ -6,6 +6,7 @@
 #include "discovery/client_marks.hpp"
 #include "discovery/peer_facts.hpp"
 #include "service/replay/shared_position.hpp"
+#include "service/replay/veto.hpp"
 
 #include <fmt/format.h>
 
@@ -14,6 +15,9 @@
 
 namespace durability::service {
 namespace {
+
+// Progress::reached lags by up to this, to spare the disk.
+constexpr Duration reached_interval = std::chrono::seconds{10};
 
 constexpr std::string_view served_before = "another reader of its process was served before";
 constexpr std::string_view cure_of_late_comer =
@@ -45,14 +49,13 @@ void Delivery::enter(LateReader& reader, State state, std::string_view reason) {
     reader.request = {};
     reader.round = {};
     reader.decision.superseded = {};
-    reader.settling.end_round();
-    if (reader.asked)
-        reader.asked->end_round(reader.is_daemon() || !reader.settling.has_open_window());
+    reader.join.end_round();
+    if (reader.asked) reader.asked->end_round(reader.is_daemon() || !reader.join.has_open_window());
 }
 
 std::vector<DeliveryAction> Delivery::take_actions() {
     for (auto& [guid, reader] : readers_)
-        std::ranges::move(reader.settling.take_probes(), std::back_inserter(actions_));
+        std::ranges::move(reader.join.take_probes(), std::back_inserter(actions_));
     return std::exchange(actions_, {});
 }
 
@@ -84,26 +87,23 @@ void Delivery::refuse(LateReader& reader, std::string_view reason, std::string_v
     serve_nothing(reader, std::string(reason));
 }
 
-void Delivery::report_unverified(const LateReader& reader,
-                                 const std::optional<Guid>& writer,
-                                 std::string_view effect,
-                                 Now now) {
+void Delivery::report_unverified(const LateReader& reader, std::string_view effect, Now now) {
     // Each effect has its own rate limit, so that none suppresses another.
     context_.report(make_event(EventKind::OrderUnverified,
                                {{"topic", reader.data.topic},
-                                {"writer", writer ? to_string(*writer) : "unknown"},
+                                {"writer", "unknown"},
                                 {"delay", "unknown"},
                                 {"effect", std::string(effect)},
                                 {"cure", "publish the current value again"}}),
-                    writer ? reader.data.topic : fmt::format("{} {}", reader.data.topic, effect),
+                    fmt::format("{} {}", reader.data.topic, effect),
                     now);
 }
 
 void Delivery::check_invariants() const {
     for (const auto& [guid, reader] : readers_) {
-        invariant(reader.wants_history() ||
-                      (reader.state == State::done && reader.settling.doubts().empty()),
-                  "a VOLATILE reader gets nothing");
+        invariant(
+            reader.wants_history() || (reader.state == State::done && reader.join.doubts().empty()),
+            "a VOLATILE reader gets nothing");
         invariant(reader.state != State::deciding || search_, "a deciding reader has a search");
         invariant(
             ticket_ != 0 || (reader.state != State::deciding && reader.state != State::recording),
@@ -117,16 +117,16 @@ void Delivery::add_reader(LateReader added, Now now) {
     const Guid guid = added.data.guid;
     LateReader& reader = readers_.emplace(guid, std::move(added)).first->second;
     reader.appeared = now.mono;
-    reader.rule = decider_for(group_, reader).ordering(group_, reader);
+    reader.rule = ordering_for(group_, reader);
     if (reader.has_other_type && reader.data.qos.durability != DurabilityKind::volatile_)
         return refuse(reader, other_type, cure_of_other_type, now);
     if (!reader.wants_history()) {
         if (may_have_overheard_replay(reader, readers_))
-            report_unverified(reader, {}, replay_overheard, now);
+            report_unverified(reader, replay_overheard, now);
         reader.cure = "to get history, let the reader request TRANSIENT_LOCAL";
         return serve_nothing(reader, "requests VOLATILE");
     }
-    const Covered* known = progress_.find(key_, guid);
+    const Progress* known = progress_.find(key_, guid);
     recognize(reader, now.mono);
     if (known != nullptr && known->is_everything()) {
         actions_.emplace_back(action::Resume{guid});
@@ -143,7 +143,7 @@ void Delivery::add_reader(LateReader added, Now now) {
     for (const LateReader* sibling : readers_in(State::waiting))
         reader.siblings_until = std::max(reader.siblings_until, sibling->siblings_until);
     if (known == nullptr && may_have_overheard_history(reader, readers_))
-        reader.settling.on_history_overheard();
+        reader.join.on_history_overheard();
     // Sibling readers may have begun before this one was discovered.
     if (reader.shares_position() && all_ask_for_history(readers_))
         actions_.emplace_back(action::ExpectSingleReader{});
@@ -166,7 +166,7 @@ void Delivery::add_reader(LateReader added, Now now) {
 bool Delivery::may_have_overheard_older(const Guid& guid, MonoTime now) const {
     const LateReader& reader = readers_.at(guid);
     if (reader.state != State::waiting || reader.was_served_before() || !reader.needs_repeats() ||
-        !decider_for(group_, reader).has_windows() || !was_created_in_round(reader, readers_))
+        !has_windows(group_, reader) || !was_created_in_round(reader, readers_))
         return false;
     const std::vector<const ServedGroup*> groups = scope(reader, now).competing_groups();
     const auto has_live_author = [](const ServedGroup* group) {
@@ -202,65 +202,55 @@ void Delivery::await_link(LateReader& reader, MonoTime now) const {
 }
 
 void Delivery::recognize(LateReader& reader, MonoTime now) {
-    const Covered* const known = progress_.find(key_, reader.data.guid);
-    // A reader that the daemon finds late may have been out of the writers' reach as well.
-    const bool is_found_late = is_present(reader) && decider_for(group_, reader).has_windows() &&
-                               now > after(group_.opened, Timing::unreachable);
+    const Progress* const known = progress_.find(key_, reader.data.guid);
     if (known != nullptr) {
         reader.entry = known->is_there() ? LateReader::Entry::stayed : LateReader::Entry::returned;
         reader.has_replay = true;
-        reader.was_cut_off = !known->is_there();
-        reader.request.was_never_served = was_never_served(reader);
-        if (!known->is_there()) reader.request.left_at = known->in_doubt_after();
+        reader.request.was_never_served = known->awaits_first_round();
         // A reader that stayed matched sends no new ACKNACK to show that its type fits. A replay to
         // an unmatched Cyclone DDS reader would affect its siblings, so it must have made progress.
         if (!reader.shares_position() || known->is_begun || !known->missing.contains(1))
             reader.types_may_differ = false;
-        if (is_found_late) {
-            reader.present_since = group_.opened;
-            reader.was_cut_off = !reader.location.is_on_this_machine() &&
-                                 now > after(group_.opened, Timing::periodic_repair);
-            const Arrival opened = progress_.arrival_at(group_.opened);
-            const Arrival reached = known->unconfirmed_after(reader.data.guid).value_or(opened);
-            reader.settling.on_absence(scope(reader, now), std::min(reached, opened));
-        }
     }
-    if (known == nullptr) recognize_by_other_groups(reader);
-    reader.settling.start(scope(reader, now), key_.process);
+    note_absence(reader, now);
+    // A reader that the daemon finds late may have been out of the writers' reach as well.
+    const bool is_found_late = is_present(reader) && has_windows(group_, reader) &&
+                               now > after(group_.opened, Timing::unreachable);
+    if (is_found_late) {
+        reader.present_since = group_.opened;
+        reader.join.add_lacks(scope(reader, now),
+                              std::min(known->reached, progress_.arrival_at(group_.opened)),
+                              resend_after_restart);
+    }
+    reader.join.start(scope(reader, now), key_.process);
     if (is_found_late && !reader.was_cut_off && !reader.location.is_on_this_machine())
-        reader.settling.open_outage_windows(scope(reader, now), Outage{group_.opened});
+        reader.join.on_contact(scope(reader, now), Outage{group_.opened});
     await_predecessor(reader, now);
 }
 
-// A reader that another group has served is not new, even if this group's first round was pending.
-bool Delivery::was_never_served(const LateReader& reader) const {
-    return std::ranges::all_of(
-        facts_.competing_groups(group_, reader), [&](const ServedGroup* group) {
-            const Covered* const known =
-                progress_.find({group->replay.guid.entity, key_.process}, reader.data.guid);
-            return known == nullptr || known->awaits_first_round();
-        });
-}
-
-// The group was opened while the reader was cut off.
-void Delivery::recognize_by_other_groups(LateReader& reader) const {
-    if (reader.location.is_on_this_machine()) return;
+// The reader's record with any group of the topic shows an absence, and so does its age.
+void Delivery::note_absence(LateReader& reader, MonoTime now) const {
+    const bool is_remote = !reader.location.is_on_this_machine();
+    bool has_record = false;
     for (const ServedGroup* group : facts_.competing_groups(group_, reader)) {
-        const Covered* const known =
+        const Progress* const known =
             progress_.find({group->replay.guid.entity, key_.process}, reader.data.guid);
-        if (known == nullptr) continue;
+        if (known == nullptr || (group != &group_ && !is_remote)) continue;
+        has_record = true;
         if (!known->is_there()) {
             reader.was_cut_off = true;
-            reader.request.left_at = std::min(reader.request.left_at, known->in_doubt_after());
-        } else if (reader.is_just_found && decider_for(group_, reader).has_windows() &&
-                   reader.appeared > after(group->opened, Timing::periodic_repair)) {
+            reader.join.on_absence({known->left, now});
+        } else if (is_remote && (group == &group_ || reader.is_just_found) &&
+                   now > after(group->opened, Timing::unreachable)) {
             // The last run had no time to notice an outage that has outlasted the restart.
-            reader.was_cut_off = true;
-            if (!known->awaits_first_round())
-                reader.request.left_at =
-                    std::min(reader.request.left_at, progress_.arrival_at(group->opened));
+            reader.was_cut_off =
+                reader.was_cut_off || (has_windows(group_, reader) &&
+                                       now > after(group->opened, Timing::periodic_repair));
+            reader.join.on_absence({MonoTime::min(), now});
         }
     }
+    if (!has_record && reader.is_found_late() && reader.join.absence().until == MonoTime::min())
+        reader.join.on_absence({.since = reader.created, .until = now, .is_by_age = true});
 }
 
 // A repeat costs a reader with a filter nothing. Others get one only from a daemon that is new to
@@ -277,7 +267,7 @@ void Delivery::await_predecessor(LateReader& reader, MonoTime now) const {
     for (const Duration lease :
          {to_duration(group_.replay.qos.liveliness.lease_duration), longest}) {
         const MonoTime end = after(reader.created_before, std::min(lease, longest));
-        if (end > now) reader.settling.on_former_owner(end);
+        if (end > now) reader.join.on_former_owner(end);
     }
 }
 
@@ -286,29 +276,22 @@ void Delivery::on_daemon_lost(const GuidPrefix& daemon, MonoTime now) {
     for (auto& [guid, reader] : readers_) {
         if (reader.wants_history() && !reader.is_daemon() &&
             (reader.asked || reader.left_to == daemon))
-            reader.settling.on_former_owner(now);
+            reader.join.on_former_owner(now);
     }
 }
 
-bool Delivery::record_doubts(const LateReader& reader, MonoTime now) {
+// While a round is under way the record only grows, because that round has taken over the doubts.
+bool Delivery::record_join(const LateReader& reader, MonoTime now) {
     if (!is_present(reader)) return false;
-    Covered& record = progress_.of(key_, reader.data.guid);
-    const auto& autodisposing = reader.settling.autodisposing();
-    bool has_changed = std::exchange(record.autodisposing, autodisposing) != autodisposing;
-    if (reader.state == State::waiting && record.unordered_after) {
-        const Arrival through = reader.settling.unordered_through();
-        has_changed = std::exchange(record.unordered_through, through) != through || has_changed;
-    }
-    const Reordering& order = reader.settling.doubts().order;
-    const Arrival unordered = std::min(order.summary, order.unknown_after);
-    // The round has checked the order, and only waits for live writers.
-    if (reader.state == State::monitoring && unordered == store::max_arrival)
-        has_changed = record.forget_unordered() || has_changed;
-    return record.note_doubts(reader.settling.unconfirmed(scope(reader, now)),
-                              unordered,
-                              reader.settling.unordered_series(),
-                              reader.state == State::done) ||
-           has_changed;
+    Progress& record = progress_.of(key_, reader.data.guid);
+    OpenJoin open = reader.join.summary(scope(reader, now));
+    if (reader.state != State::done) open.add({.lacks_after = record.join.lacks_after});
+    if (reader.state != State::done && reader.state != State::monitoring) open.add(record.join);
+    const auto& autodisposing = reader.join.autodisposing();
+    const bool has_changed = record.join != open || record.autodisposing != autodisposing;
+    record.join = open;
+    record.autodisposing = autodisposing;
+    return has_changed;
 }
 
 void Delivery::remove_reader(const Guid& reader) {
@@ -326,10 +309,11 @@ void Delivery::update_reader(const LateReader& announced, MonoTime now) {
     // A participant counts as confined until the daemon has heard it by multicast.
     if (reader.has_decided && reader.location.is_confined && !announced.location.is_confined) {
         for (const Guid& source : group_.authors) {
-            const bool is_new_in_reach = facts_.writer_state(group_, source, reader).is_foreign &&
-                                         !facts_.writer_state(group_, source, announced).is_foreign;
-            if (is_new_in_reach) resend(reader.data.guid, source);
-            reader.settling.on_unconfined(source, is_new_in_reach);
+            if (!facts_.writer_state(group_, source, reader).is_foreign ||
+                facts_.writer_state(group_, source, announced).is_foreign)
+                continue;
+            resend(reader.data.guid, source);
+            reader.join.on_unconfined(scope(reader, now));
         }
     }
     const bool was_confined = std::exchange(reader.location, announced.location).is_confined;
@@ -344,8 +328,9 @@ void Delivery::update_reader(const LateReader& announced, MonoTime now) {
     // A daemon that restarts within its lease has missed at most the samples of that time.
     if (announced.is_daemon() && reader.wants_history() &&
         std::exchange(reader.daemon_run, announced.daemon_run) != announced.daemon_run)
-        reader.settling.on_absence(scope(reader, now),
-                                   progress_.arrival_at(now - context_.config.network_lease));
+        reader.join.add_lacks(scope(reader, now),
+                              progress_.arrival_at(now - context_.config.network_lease),
+                              resend_after_restart);
 }
 
 bool Delivery::on_known_by(const Guid& reader, bool has_matched, MonoTime now) {
@@ -384,17 +369,17 @@ HistoryAnswer Delivery::answer_for(const Guid& reader) const {
     const discovery::PeerFacts peer = discovery::peer_facts(late.data.vendor);
     const bool evicts = !peer.evicts_by_timestamp && !late.is_daemon() &&
                         late.data.qos.history.kind == HistoryKind::keep_last;
-    if (evicts && late.settling.awaits_older_values(group_.authors)) return HistoryAnswer::pending;
-    if (peer.drops_unknown_disposes && late.settling.awaits_disposed_values())
+    if (evicts && late.join.awaits_older_values(group_.authors)) return HistoryAnswer::pending;
+    if (peer.drops_unknown_disposes && late.join.awaits_disposed_values())
         return HistoryAnswer::pending;
     // The newest values may still have to be repeated.
-    const bool is_final = late.state == State::done && late.settling.doubts().order.sent.empty();
+    const bool is_final = late.state == State::done && late.join.doubts().order.sent.empty();
     return is_final ? HistoryAnswer::complete : HistoryAnswer::pending;
 }
 
 bool Delivery::is_unable(const LateReader& reader) const {
     const Decision& decision = reader.decision;
-    for (const Verdict skip : {Verdict::live_writer, Verdict::unrecorded, Verdict::missed}) {
+    for (const Verdict skip : {Verdict::live_writer, Verdict::unrecorded, Verdict::vetoed}) {
         if (decision.count(skip) > 0) return true;
     }
     const auto is_volatile = [](const auto& entry) { return !entry.second.wants_history(); };
@@ -412,7 +397,7 @@ void Delivery::on_delivered(const Guid& reader, MonoTime now) {
     if (!late.is_open()) enter(late, State::done, "the reader has acknowledged everything");
     // A refused reader has only joined a sibling's resend, and the next run must refuse it again.
     if (!late.cure.empty()) return progress_.forget_reader(key_, reader);
-    record_doubts(late, now);
+    record_join(late, now);
     progress_.save(key_);
 }
 
@@ -422,7 +407,18 @@ bool Delivery::on_reader_answered(const Guid& reader, std::optional<Outage> outa
         late.link_settles = after(now, Timing::periodic_repair);
         late.host_poll = LateReader::HostPoll::none;
     }
-    return late.wants_history() && late.settling.on_reader_answered(scope(late, now), outage);
+    if (!late.wants_history()) return false;
+    const bool was_silent = late.join.on_reader_heard();
+    if (outage) {
+        late.join.on_contact(scope(late, now), *outage);
+    } else if (now >= late.reached_due && is_present(late) && has_windows(group_, late) &&
+               !late.location.is_on_this_machine()) {
+        late.reached_due = after(now, reached_interval);
+        const Arrival reached = progress_.arrival_at(now - Timing::probe_answer);
+        if (std::exchange(progress_.of(key_, reader).reached, reached) != reached)
+            progress_.save(key_);
+    }
+    return was_silent || outage;
 }
 
 void Delivery::on_host_answered(const Guid& reader, MonoTime now) {
@@ -449,8 +445,8 @@ void Delivery::save_progress() {
 // doubt.
 void Delivery::on_withdrawn(MonoTime now) {
     for (auto& [guid, reader] : readers_) {
-        reader.settling.step(scope(reader, now));
-        record_doubts(reader, now);
+        reader.join.step(scope(reader, now));
+        record_join(reader, now);
     }
     save_progress();
 }
@@ -459,12 +455,10 @@ void Delivery::on_withdrawn(MonoTime now) {
 void Delivery::on_stop(MonoTime now) {
     const Arrival reached = progress_.arrival_at(now - 2 * Timing::unreachable);
     for (const auto& [guid, reader] : readers_) {
-        if (!decider_for(group_, reader).has_windows() || !is_present(reader) ||
+        if (!has_windows(group_, reader) || !is_present(reader) ||
             reader.location.is_on_this_machine())
             continue;
-        Covered& record = progress_.of(key_, guid);
-        record.unconfirmed.erase(guid);  // the coarser bound for a crash
-        if (reached < progress_.arrival_at(now)) record.add_unconfirmed({{guid, reached}});
+        progress_.of(key_, guid).reached = reached;
     }
     save_progress();
 }
@@ -473,25 +467,20 @@ void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
     const LateReader& late = readers_.at(reader);
     if (!is_present(late)) return progress_.save(key_);  // for limits.lost_processes
     note_progress(late);
-    Covered& record = progress_.of(key_, reader);
-    record.unconfirmed.erase(reader);  // this run has seen the outage itself
-    record.served = late.settling.served();
-    record.cut_off_writers = late.settling.cut_off_writers(scope(late, last_heard));
-    for (const Guid& writer : record.cut_off_writers)
-        record.add_unconfirmed({{writer, store::max_arrival}});
-    for (const auto& [writer, pair] : late.settling.pairs()) {
+    Progress& record = progress_.of(key_, reader);
+    // An absence whose join has not ended goes on.
+    const Join::Absence& absence = late.join.absence();
+    record.left = late.state == State::done ? last_heard : std::min(last_heard, absence.since);
+    for (const auto& [writer, pair] : late.join.pairs()) {
         if (group_.policy.is_cover() && !late.has_decided && !pair.held().empty())
             record.left_to_writers.ranges[pair.traits.source] = {
                 {SequenceNumber{1}, pair.held().last}};
     }
-    // The reader has left again before the round for its last absence.
-    if (late.request.left_at != store::max_arrival) record.lacked_through = late.request.left_at;
-    // Writers had no time to repair the last samples. The record has the open windows.
-    const Arrival last = progress_.arrival_at(last_heard);
+    // Writers had no time to repair the last samples.
     if (!group_.policy.is_cover())
-        record.add_missing({progress_.arrival_at(last_heard - Timing::unreachable) + 1, last});
-    for (const auto& [source, lack] : late.settling.doubts().lacks)
-        record.add_missing({lack.after + 1, last});
+        record.join.add({progress_.arrival_at(last_heard - Timing::unreachable)});
+    for (const auto& [source, lack] : late.join.doubts().lacks)
+        record.join.add({lack.after});
     progress_.save(key_);
 }
 
@@ -499,18 +488,18 @@ void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
 
 void Delivery::begin_waiting(LateReader& reader, MonoTime now) {
     reader.round_began = reader.waiting_since = now;
-    reader.rule = decider_for(group_, reader).ordering(group_, reader);
+    reader.rule = ordering_for(group_, reader);
     reader.launch_asked = reader.link_asked = MonoTime::min();
     reader.last_waits_since = MonoTime::max();
     for (const ServedGroup* group : facts_.competing_groups(group_, reader)) {
         for (const auto& [guid, writer] : group->writers)
-            reader.settling.ask(scope(reader, now), writer);
+            reader.join.ask(scope(reader, now), writer);
     }
 }
 
 void Delivery::match_writer(LateReader& reader, const SourceWriter& writer, MonoTime now) {
-    reader.settling.on_matched(scope(reader, now), writer);
-    if (reader.state == State::waiting) reader.settling.ask(scope(reader, now), writer);
+    reader.join.on_matched(scope(reader, now), writer);
+    if (reader.state == State::waiting) reader.join.ask(scope(reader, now), writer);
 }
 
 void Delivery::on_writer_found(const SourceWriter& writer, MonoTime now) {
@@ -521,7 +510,7 @@ void Delivery::on_writer_found(const SourceWriter& writer, MonoTime now) {
 
 void Delivery::on_writer_answered(const SourceWriter& writer, SequenceRange held, MonoTime now) {
     for (auto& [guid, reader] : readers_) {
-        reader.settling.on_answer(scope(reader, now), writer.data.guid, held);
+        reader.join.on_answer(scope(reader, now), writer.data.guid, held);
         if (group_.policy.is_cover()) reader.withheld.erase(writer.source);
     }
 }
@@ -529,7 +518,7 @@ void Delivery::on_writer_answered(const SourceWriter& writer, SequenceRange held
 void Delivery::on_writer_ended(const EndedWriter& ended, MonoTime now) {
     for (auto& [guid, reader] : readers_) {
         if (!reader.wants_history()) continue;
-        reader.settling.on_end(scope(reader, now), ended);
+        reader.join.on_end(scope(reader, now), ended);
         if (ended.group != &group_ || reader.state == State::done) continue;
         // The writer's last value may still be sent in the open tail.
         const WriterState state = facts_.writer_state(group_, ended.source, reader);
@@ -545,7 +534,7 @@ bool Delivery::on_writer_silence(const SourceWriter& writer,
     bool has_opened = false;
     for (auto& [guid, reader] : readers_) {
         if (reader.wants_history() && silence.may_have_outlasted(reader.lease) &&
-            reader.settling.on_writer_cut_off(scope(reader, now), writer, silence))
+            reader.join.on_writer_cut_off(scope(reader, now), writer, silence))
             has_opened = true;
     }
     return has_opened;
@@ -555,7 +544,7 @@ void Delivery::on_group_opened(const ServedGroup& other, MonoTime now) {
     for (auto& [guid, reader] : readers_) {
         if (reader.wants_history() &&
             std::ranges::count(facts_.competing_groups(group_, reader), &other) != 0)
-            reader.settling.on_group_opened(scope(reader, now), other, key_.process);
+            reader.join.on_group_opened(scope(reader, now), other, key_.process);
     }
 }
 
@@ -567,7 +556,9 @@ void Delivery::on_writer_unconfined(const Guid& source, MonoTime now) {
         if (!reader.wants_history() || reader.location.is_local ||
             std::ranges::none_of(facts_.competing_groups(group_, reader), has_source))
             continue;
-        reader.settling.on_writer_unconfined(scope(reader, now), source);
+        reader.join.on_unconfined(scope(reader, now));
+        if (has_windows(group_, reader) && !reader.was_served_before())
+            reader.join.add_lack(source, 0, resend_after_move);
         // The source's values may outdate the operations that the round has deferred.
         if (reader.state != State::monitoring || reader.decision.deferred.empty()) continue;
         decide_again(reader, resend_after_move, now);
@@ -649,19 +640,20 @@ void Delivery::on_saved(std::uint64_t ticket, MonoTime now) {
 }
 
 // A GAP would take the samples from the reader's siblings too.
-std::vector<OrderedValue> Delivery::newly_missed(const LateReader& reader, MonoTime now) const {
+std::vector<OrderedValue> Delivery::new_gaps(const LateReader& reader, MonoTime now) const {
     const RoundInput& input = reader.round.input();
     if (reader.state != State::sending || input.is_requested ||
         (reader.shares_position() && readers_.size() > 1))
         return {};
-    std::vector<OrderedValue> missed = decider_for(group_, reader).gaps(scope(reader, now)).missed;
-    std::erase_if(missed, [&](const OrderedValue& one) {
-        return std::ranges::count(input.gaps.missed, one.id, &OrderedValue::id) > 0;
+    std::vector<OrderedValue> gaps = seen_gaps_of(scope(reader, now));
+    std::erase_if(gaps, [&](const OrderedValue& one) {
+        return std::ranges::count(input.gaps.values, one.id, &OrderedValue::id) > 0;
     });
-    return missed;
+    return gaps;
 }
 
-void Delivery::on_skipped(const Guid& reader, const ArrivalSet& arrivals) {
+void Delivery::on_skipped(const Guid& reader, const ArrivalSet& arrivals, bool is_vetoed) {
+    if (is_vetoed) progress_.of(key_, reader).is_vetoed = true;
     ArrivalSet& in_flight = progress_.of(key_, reader).in_flight;
     // A repeat that is skipped stays acknowledged.
     in_flight =

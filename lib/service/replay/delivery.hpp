@@ -1,12 +1,11 @@
 // One served group towards one remote process. The readers of a Cyclone DDS process share a
 // position in the replay writer's numbers, so they are decided on, and begin, together.
 //
-// A reader is served in rounds; section 7 of semantics.md has the timelines.
+// A join (join.hpp) takes one or more rounds; section 7 of semantics.md has the timelines.
 //   1. Ask      begin_waiting() probes the live writers, and circumstances.hpp says what to await.
 //   2. Decide   start_deciding() builds the RoundInput, and HistorySearch has each sample judged.
 //   3. Send     give_numbers() saves the decision, and PayloadFetcher feeds the replay writer.
-//   4. Watch    Settling turns writers' drops and ends, and the daemon's own samples, into doubts.
-//   5. Resolve  reopen() starts the next round for those doubts.
+//   4. Again    reopen() starts another round while the join has doubts.
 //
 // Events change facts. step() moves the readers on, and returns what is to be done. No I/O.
 #pragma once
@@ -44,7 +43,7 @@ class Delivery {
     bool on_request(const Guid& reader, const HistoryRequest& request);
     [[nodiscard]] HistoryAnswer answer_for(const Guid& reader) const;
     // For news that concerns the reader with all groups of its topic.
-    [[nodiscard]] Settling& settling(const Guid& reader) { return readers_.at(reader).settling; }
+    [[nodiscard]] Join& join(const Guid& reader) { return readers_.at(reader).join; }
     // False: nothing was waiting for the answer.
     bool on_reader_answered(const Guid& reader, std::optional<Outage> outage, MonoTime now);
     // The writers of the reader's host are known.
@@ -79,12 +78,10 @@ class Delivery {
     bool on_stored();
     void on_listed(const store::SamplesListed& page, Now now);
     void on_saved(std::uint64_t ticket, MonoTime now);
-    // The values that the daemon has missed since the round's search, and that the rest of the
-    // round must not overwrite.
-    [[nodiscard]] std::vector<OrderedValue> newly_missed(const LateReader& reader,
-                                                         MonoTime now) const;
-    // The reader gets a GAP for these samples because of such a value.
-    void on_skipped(const Guid& reader, const ArrivalSet& arrivals);
+    // The gaps that have come since the round's search. They veto the rest of the round.
+    [[nodiscard]] std::vector<OrderedValue> new_gaps(const LateReader& reader, MonoTime now) const;
+    // The reader gets a GAP for these samples because of such a gap, or of a newer live value.
+    void on_skipped(const Guid& reader, const ArrivalSet& arrivals, bool is_vetoed);
     // Crash cover may have ended since the search, or a loss in the launch may need a new answer.
     // True: the sample is withheld now, and another round sends it if the cover continues.
     [[nodiscard]] bool withhold_if_uncovered(const Guid& reader,
@@ -102,6 +99,10 @@ class Delivery {
     [[nodiscard]] const DeliveryKey& key() const { return key_; }
     [[nodiscard]] ServedGroup& group() const { return group_; }
     [[nodiscard]] const std::map<Guid, LateReader>& readers() const { return readers_; }
+    [[nodiscard]] bool is_vetoed(const LateReader& reader) const {
+        const Progress* const known = progress_.find(key_, reader.data.guid);
+        return known != nullptr && known->is_vetoed;
+    }
     [[nodiscard]] Wait waits_for(const LateReader& reader, MonoTime now) const;
     void check_invariants() const;
 
@@ -120,29 +121,25 @@ class Delivery {
     }
     void note_progress(const LateReader& reader);
     void refuse(LateReader& reader, std::string_view reason, std::string_view cure, Now now);
-    void report_unverified(const LateReader& reader,
-                           const std::optional<Guid>& writer,
-                           std::string_view effect,
-                           Now now);
+    void report_unverified(const LateReader& reader, std::string_view effect, Now now);
     [[nodiscard]] ReaderScope scope(const LateReader& reader, MonoTime now) const {
         return {reader, group_, facts_, progress_, context_.timing(), now};
     }
     // Whether the reader's progress says where its history ends.
     [[nodiscard]] bool is_present(const LateReader& reader) const {
-        const Covered* const known = progress_.find(key_, reader.data.guid);
+        const Progress* const known = progress_.find(key_, reader.data.guid);
         return known != nullptr && known->is_there();
     }
     // Applies the records of a reader that was served before, and opens its windows.
     void recognize(LateReader& reader, MonoTime now);
-    [[nodiscard]] bool was_never_served(const LateReader& reader) const;
-    void recognize_by_other_groups(LateReader& reader) const;
+    void note_absence(LateReader& reader, MonoTime now) const;
     // A monitoring reader asks its writers again, and gets a new decision.
     void decide_again(LateReader& reader, std::string_view reason, MonoTime now);
     void await_link(LateReader& reader, MonoTime now) const;
     // For a reader that a dead daemon may have served before this one started; see FormerOwners.
     void await_predecessor(LateReader& reader, MonoTime now) const;
     // Keeps in the reader's record what the next run has to resolve. True: the record has changed.
-    bool record_doubts(const LateReader& reader, MonoTime now);
+    bool record_join(const LateReader& reader, MonoTime now);
     void save_progress();
     void match_writer(LateReader& reader, const SourceWriter& writer, MonoTime now);
     void begin_waiting(LateReader& reader, MonoTime now);
@@ -159,10 +156,8 @@ class Delivery {
                                          const Circumstances& known,
                                          MonoTime now);
     [[nodiscard]] MonoTime start_ready(Now now);
-    [[nodiscard]] bool must_follow(const LateReader& reader,
-                                   const LateReader& sibling,
-                                   MonoTime now) const;
-    void note_sibling_gaps(LateReader& reader, MonoTime now) const;
+    [[nodiscard]] bool must_follow(const LateReader& reader, const LateReader& sibling) const;
+    void note_sibling_gaps(LateReader& reader, Now now) const;
     void start_deciding(LateReader& reader, Now now);
     void continue_search(Now now);
     void report_risks(const LateReader& reader, Now now);

@@ -5,7 +5,9 @@
 #include "service/peers/precedence.hpp"
 #include "service/replay/pair.hpp"
 #include "service/replay/reader_progress.hpp"
+#include "service/replay/replay_mode.hpp"
 #include "service/replay/round/round_input.hpp"
+#include "service/replay/writer_ends.hpp"
 
 #include <optional>
 #include <string>
@@ -14,7 +16,6 @@
 
 namespace durability::service {
 
-class Decider;
 struct LateReader;
 
 // Questions without side effects. DomainFacts answers them; tests have answers of their own.
@@ -41,14 +42,8 @@ class DeliveryFacts {
     // `counts_unheard`: also a recorded writer that has not said yet whether it has samples.
     [[nodiscard]] virtual bool has_unseen_writer(const LateReader& reader,
                                                  bool counts_unheard) const = 0;
-    // The lost writers that knew the reader's process and may have reached it again, each with the
-    // end of its outage.
-    [[nodiscard]] virtual std::map<Guid, MonoTime> unseen_returns(
-        const LateReader& reader) const = 0;
-    // A lost writer that knew the reader's process, and has been silent for the daemon's lease. If
-    // only its link had failed, it can reach the reader again without a message to the daemon.
-    [[nodiscard]] virtual std::optional<Guid> long_lost_writer(const LateReader& reader,
-                                                               MonoTime now) const = 0;
+    // Of WriterEnds, the writers that the reader could have matched.
+    [[nodiscard]] virtual std::vector<WriterEnd> writer_ends(const LateReader& reader) const = 0;
     // The groups whose values compete with those of `group` at the reader, `group` included.
     [[nodiscard]] virtual std::vector<const ServedGroup*> competing_groups(
         const ServedGroup& group, const LateReader& reader) const = 0;
@@ -103,7 +98,7 @@ struct ReaderScope {
     Timing timing;
     MonoTime now;
 
-    [[nodiscard]] const Decider& decider() const;
+    [[nodiscard]] bool has_windows() const { return service::has_windows(group, reader); }
     [[nodiscard]] std::vector<const ServedGroup*> competing_groups() const {
         return facts.competing_groups(group, reader);
     }

@@ -4,6 +4,7 @@
 #include "service/replay/delivery.hpp"
 #include "service/replay/input_builder.hpp"
 #include "service/replay/shared_position.hpp"
+#include "service/replay/veto.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -27,27 +28,6 @@ std::string summary_of(const Decision& decision) {
     return fmt::format("{}", fmt::join(parts, "; "));
 }
 
-// An outage could prevent a later repeat. But an early one must not overtake the older samples that
-// its live writer still has to send. A writer on the reader's host is faster than the daemon.
-bool repeats_before_outage(const LateReader& reader) {
-    return !reader.location.is_on_this_machine() &&
-           std::ranges::all_of(reader.settling.pairs(), [](const auto& entry) {
-               const Pair& pair = entry.second;
-               return pair.held().last <= pair.held().first || !pair.traits.crosses_link;
-           });
-}
-
-// In its first round, a reader may get older values from another group of the topic too.
-bool may_get_older_values(const ReaderScope& scope) {
-    const LateReader& reader = scope.reader;
-    const auto sends_older = [&](const ServedGroup* group) {
-        return !decider_for(*group, reader).ordering(*group, reader).drops_older();
-    };
-    return !reader.rule.drops_older() ||
-           (!reader.request.is_resend_only &&
-            std::ranges::any_of(scope.competing_groups(), sends_older));
-}
-
 // The next round need not wait for a window, unless only the tail can make up for a writer's end:
 // beside other readers of the process, or for a router's samples. More urgent than the siblings'
 // duplicates is a value that may have been overwritten, or that the reader buffers until its GAP.
@@ -60,8 +40,8 @@ bool needs_tail(const LateReader& reader,
         return writer.first_unacknowledged(one.first).has_value();
     };
     const bool is_urgent =
-        reader.request.has_crossed || (reader.settling.doubts().order.has_overheard &&
-                                       std::ranges::none_of(readers, is_in_flight));
+        reader.request.has_crossed ||
+        (reader.join.doubts().order.has_overheard && std::ranges::none_of(readers, is_in_flight));
     return (readers.size() > 1 && reader.shares_position() && !is_urgent) ||
            std::ranges::any_of(reader.round.input().shares, is_relayed);
 }
@@ -70,23 +50,7 @@ bool needs_tail(const LateReader& reader,
 // that map. Only the correction of an older value is too urgent to wait.
 bool waits_for_first_rounds(const LateReader* reader) {
     return reader->shares_position() && reader->request.is_resend_only &&
-           reader->settling.round_doubts().order.sent.empty();
-}
-
-// Whether the reader may have a value that the store lacks.
-bool may_have_unstored(const ReaderScope& around) {
-    if (around.reader.rule.kind == OrderingRule::Kind::log) return false;
-    return !unheard_writers_of(around).empty() || !missed_values(around).empty();
-}
-
-// The later arrivals may be newer than what the reader is sent, although no verdict has shown that.
-// Repeats are the newest values, and the tail is not compared with other writers' values.
-Arrival unjudged_newer_after(const LateReader& reader) {
-    const RoundInput& input = reader.round.input();
-    if (input.rule.drops_older() || !(reader.decision.has_history || reader.is_open()))
-        return store::max_arrival;
-    if (reader.is_open() && input.has_heard_rivals()) return 0;
-    return input.range().last;
+           reader->join.round_doubts().order.sent.empty();
 }
 
 }  // namespace
@@ -94,16 +58,16 @@ Arrival unjudged_newer_after(const LateReader& reader) {
 MonoTime Delivery::step(Now now, bool is_postponed) {
     MonoTime due = MonoTime::max();
     for (auto& [guid, reader] : readers_) {
-        reader.settling.step(scope(reader, now.mono));
+        reader.join.step(scope(reader, now.mono));
         due = std::min(due, monitor(reader, now.mono));
-        if (record_doubts(reader, now.mono)) progress_.save(key_);
+        if (record_join(reader, now.mono)) progress_.save(key_);
         if (reader.asked) due = std::min(due, reader.asked->review(now.mono));
         if (reader.state == State::done && reader.wants_history()) reopen(reader, now.mono);
     }
     if (ticket_ == 0) due = std::min(due, start_ready(now));
     if (ticket_ == 0 && !is_postponed && !would_reach_sibling(readers_)) give_numbers();
     for (const auto& [guid, reader] : readers_)
-        due = std::min(due, reader.settling.next_deadline(context_.timing()));
+        due = std::min(due, reader.join.next_deadline(context_.timing()));
     return due;
 }
 
@@ -119,12 +83,12 @@ MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
         enter(reader, State::waiting, resend_on_request);
         return MonoTime::max();
     }
-    const Doubts& doubts = reader.settling.doubts();
+    const Doubts& doubts = reader.join.doubts();
     const bool gives_way = !needs_tail(reader, readers_, facts_.replay_writer(group_)) &&
                            (is_requested || !doubts.lacks.empty() || !doubts.order.sent.empty());
     std::erase_if(decision.promised, [&](const auto& entry) {
         const auto& [source, arrivals] = entry;
-        const Pair* const sender = reader.settling.sender_of(source);
+        const Pair* const sender = reader.join.sender_of(source);
         // A writer that has restarted its numbers holds other samples under them.
         const bool has_restarted = facts_.writer_state(group_, source, reader).restarted_after >
                                    reader.round.input().writer(source).restarted_after;
@@ -133,7 +97,7 @@ MonoTime Delivery::monitor(LateReader& reader, MonoTime now) {
             reader.round.on_writer_silent(source);
         }
         if (has_restarted || (sender == nullptr && reader.state == State::monitoring))
-            reader.settling.on_promise_broken(source, arrivals.first() - 1);
+            reader.join.add_lack(source, arrivals.first() - 1, resend_after_short_life);
         return sender == nullptr || has_restarted || sender->has_served() || gives_way;
     });
     // A repeat is more urgent than the deferred operations.
@@ -168,11 +132,11 @@ void Delivery::reopen(LateReader& reader, MonoTime now) {
     const bool is_released = std::ranges::any_of(reader.withheld, [&](const auto& entry) {
         return !facts_.writer_state(group_, entry.first, reader).is_withheld;
     });
-    const Doubts& doubts = reader.settling.doubts();
+    const Doubts& doubts = reader.join.doubts();
     // Another daemon serves the reader, or none can.
     if (!reader.reason.empty() && !is_released &&
         (doubts.lacks.empty() || doubts.reason == resend_after_drop))
-        reader.settling.on_not_served();
+        reader.join.on_not_served();
     const auto is_sending = [&](const ServedGroup* group) {
         if (group->state != ServedGroup::State::open) return false;
         const rtps::ReplayWriter& writer = facts_.replay_writer(*group);
@@ -191,7 +155,7 @@ void Delivery::reopen(LateReader& reader, MonoTime now) {
     const bool has_deferred = !reader.deferred.empty() && doubts.empty();
     if (!is_released && !is_requested && doubts.lacks.empty() && !checks_order && !has_deferred)
         return;
-    if (decider_for(group_, reader).has_windows() && is_sibling_in_round(reader, readers_)) return;
+    if (has_windows(group_, reader) && is_sibling_in_round(reader, readers_)) return;
     progress_.of(key_, guid).come(0);
     std::string_view reason = doubts.lacks.empty() ? resend_after_reordering : doubts.reason;
     if (is_requested) reason = resend_on_request;
@@ -201,18 +165,18 @@ void Delivery::reopen(LateReader& reader, MonoTime now) {
     if (!reader.location.is_on_this_machine())
         actions_.emplace_back(action::Monitor{guid.prefix, now});
     reader.request.is_resend_only = !is_released;
-    if (checks_order) reader.settling.begin_order_check(scope(reader, now));
-    if (record_doubts(reader, now)) progress_.save(key_);
+    if (checks_order) reader.join.begin_order_check(now);
+    if (record_join(reader, now)) progress_.save(key_);
 }
 
 // True: the reader is another daemon's for good. While that daemon may still fail, the reader
 // waits.
 bool Delivery::is_left_to_other(LateReader& reader, MonoTime now) {
-    const Covered* known = progress_.find(key_, reader.data.guid);
+    const Progress* known = progress_.find(key_, reader.data.guid);
     // Each daemon may have samples that another one lacks.
     if (reader.is_daemon() || reader.asked || (known != nullptr && known->is_begun)) return false;
     // Nor can another daemon correct the order of what this one has sent with another group.
-    if (!reader.settling.round_doubts().order.sent.empty()) return false;
+    if (!reader.join.round_doubts().order.sent.empty()) return false;
     const Precedence precedence = facts_.precedence(group_, reader, now);
     if (precedence.owner != unknown_prefix) reader.left_to = precedence.owner;
     for (const GuidPrefix& daemon : precedence.probes)
@@ -233,7 +197,7 @@ bool Delivery::is_left_to_other(LateReader& reader, MonoTime now) {
     progress_.of(key_, reader.data.guid).miss_only({});
     progress_.save(key_);
     reader.left_until = MonoTime::min();
-    reader.settling.on_not_served();
+    reader.join.on_not_served();
     serve_nothing(reader, std::exchange(reader.reason, {}));
     return true;
 }
@@ -335,35 +299,25 @@ MonoTime Delivery::start_ready(Now now) {
     return search_ ? due : now.mono;
 }
 
-// A sibling in its first round may take seconds, so the reader waits for that only to avoid harm.
-bool Delivery::must_follow(const LateReader& reader,
-                           const LateReader& sibling,
-                           MonoTime now) const {
-    if (!can_follow(reader, sibling, readers_, facts_.replay_writer(group_))) return false;
-    if (sibling.state == State::done || sibling.request.is_resend_only) {
-        // A hidden replay writer has not begun with the sibling.
-        const auto status = facts_.replay_writer(group_).status(sibling.data.guid);
-        return status && status->begun;
-    }
-    const auto is_at_risk = [&](const LateReader& one) {
-        return may_have_unstored(scope(one, now));
-    };
-    if (is_at_risk(sibling)) return is_older_sibling(sibling, reader) || !is_at_risk(reader);
-    // The sibling would need a repeat after the reader's older values, and that reaches all.
-    return sibling.rule.drops_older() && !reader.rule.drops_older() &&
-           !is_older_sibling(reader, sibling) &&
-           std::ranges::any_of(readers_, is_at_risk, &Siblings::value_type::second);
+// A sibling in its first round may take seconds, so the reader does not wait for that one. A hidden
+// replay writer has not begun with the sibling.
+bool Delivery::must_follow(const LateReader& reader, const LateReader& sibling) const {
+    const rtps::ReplayWriter& writer = facts_.replay_writer(group_);
+    const auto status = writer.status(sibling.data.guid);
+    return can_follow(reader, sibling, readers_, writer) &&
+           (sibling.state == State::done || sibling.request.is_resend_only) && status &&
+           status->begun;
 }
 
 // The round must not overwrite what a sibling may have, and the store lacks. So it waits until that
 // sibling is out of its reach, or else is judged with the sibling's gaps.
-void Delivery::note_sibling_gaps(LateReader& reader, MonoTime now) const {
+void Delivery::note_sibling_gaps(LateReader& reader, Now now) const {
     LateReader::Request& request = reader.request;
-    request.missed_at_siblings.clear();
+    request.gaps_at_siblings.clear();
     request.follows.clear();
     const rtps::ReplayWriter& writer = facts_.replay_writer(group_);
     for (const auto& [guid, sibling] : readers_) {
-        if (must_follow(reader, sibling, now)) {
+        if (must_follow(reader, sibling)) {
             request.follows.push_back(guid);
             continue;
         }
@@ -371,33 +325,29 @@ void Delivery::note_sibling_gaps(LateReader& reader, MonoTime now) const {
             continue;
         request.reaches_older_sibling =
             request.reaches_older_sibling || is_older_sibling(sibling, reader);
-        std::ranges::copy(missed_values(scope(sibling, now)),
-                          std::back_inserter(request.missed_at_siblings));
-        request.unheard_at_siblings.add(unheard_writers_of(scope(sibling, now)));
+        std::ranges::copy(gaps_of(scope(sibling, now.mono), now.wall),
+                          std::back_inserter(request.gaps_at_siblings));
     }
 }
 
 void Delivery::start_deciding(LateReader& reader, Now now) {
-    Covered& progress = progress_.of(key_, reader.data.guid);
+    Progress& progress = progress_.of(key_, reader.data.guid);
     progress.begin();
     if (reader.asked && reader.asked->phase == RequestProgress::Phase::open) {
         reader.asked->begin_round();
         reader.resend_reason = resend_on_request;
+        progress.is_vetoed = progress.is_vetoed && group_.policy.is_cover();
         if (std::exchange(reader.asked->request.has_restarted, false)) progress.acknowledged = {};
     }
-    reader.rule = decider_for(group_, reader).ordering(group_, reader);
+    reader.rule = ordering_for(group_, reader);
     if (!reader.request.is_resend_only)
         reader.request.released.merge(std::exchange(reader.withheld, {}));
     reader.request.spares_sibling =
         reader.request.is_resend_only && has_stricter_sibling(reader, readers_);
-    reader.request.repeats_at_once =
-        (reader.request.is_resend_only || repeats_before_outage(reader) ||
-         (reader.shares_position() && readers_.size() > 1)) &&
-        reader.needs_repeats() && may_get_older_values(scope(reader, now.mono));
-    note_sibling_gaps(reader, now.mono);
+    note_sibling_gaps(reader, now);
     const std::uint64_t samples_taken = context_.groups.samples_taken(group_.meta.key.topic);
     const ReaderScope around = scope(reader, now.mono);
-    reader.settling.begin_search(around, samples_taken);
+    reader.join.begin_search(around, samples_taken);
     reader.round =
         reader.round.followed_by(build_round_input(around, progress, samples_taken, now.wall));
     search_->add(around);
@@ -429,19 +379,15 @@ void Delivery::report_risks(const LateReader& reader, Now now) {
     // Crash cover withholds a possible command for the same doubt.
     const bool is_exposed = decision.has_history ||
                             (group_.policy.is_cover() && decision.count(Verdict::unrecorded) > 0);
-    std::optional<Guid> unverified = decision.unverified;
-    if (!unverified && decision.resent > 0) unverified = facts_.long_lost_writer(reader, now.mono);
-    if (unverified && reader.rule.kind != OrderingRule::Kind::log) {
+    if (decision.has_veto) {
         report_unverified(reader,
-                          unverified,
-                          "a reader may have had a newer value that the daemon has missed",
+                          "stored values were not sent, because a reader may have a newer one that "
+                          "the daemon has missed",
                           now);
     } else if (is_exposed && wants_newest(group_, reader) &&
                facts_.may_have_unnamed_writer(reader)) {
-        report_unverified(reader,
-                          {},
-                          "a new node that has not announced its writers may have a newer value",
-                          now);
+        report_unverified(
+            reader, "a new node that has not announced its writers may have a newer value", now);
     }
 }
 
@@ -450,9 +396,8 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
     reader.has_decided = true;
     if (reader.asked && reader.asked->phase == RequestProgress::Phase::in_round) {
         reader.asked->is_unable = is_unable(reader);
-        const RoundInput& input = reader.round.input();
-        const bool is_settled =
-            std::ranges::all_of(input.shares, [](const auto& one) { return one.second.is_sent; });
+        const bool is_settled = std::ranges::all_of(
+            reader.round.input().shares, [](const auto& one) { return one.second.is_sent; });
         reader.asked->note_contested(
             reader.round.contested(),
             is_settled ? MonoTime::max() : after(now.mono, Timing::endpoint_discovery));
@@ -461,37 +406,39 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
     for (const LateSamples late = std::exchange(decision.late, {});
          const auto& [id, arrival, successor] : late.all())
         context_.history_order.add_late(id, arrival, successor);
-    for (const auto& [source, samples] : decision.kept_back) {
-        if (decider_for(group_, reader).has_windows()) reader.settling.keep_back(source, samples);
-    }
+    if (decision.has_veto && !std::exchange(progress_.of(key_, reader.data.guid).is_vetoed, true))
+        progress_.save(key_);
     const bool is_large = decision.promised_octets > small_history;
     for (const auto& [source, arrivals] : decision.promised)
-        reader.settling.rely_on(scope(reader, now.mono), source, arrivals.first(), is_large);
+        reader.join.rely_on(scope(reader, now.mono), source, arrivals.first(), is_large);
     report_risks(reader, now);
     reader.round.end_search();
     count_resent(reader, decision.resent);
     if (decision.resent > 0 && reader.resend_reason.empty())
         reader.resend_reason = resend_beside_writer;
     if (!decision.repeats.empty()) reader.resend_reason = resend_after_reordering;
-    decision.unordered_after = std::min(decision.unordered_after, unjudged_newer_after(reader));
+    // The tail is not compared with other writers' values, nor a history with other groups.
+    const RoundInput& input = reader.round.input();
+    if (!input.rule.drops_older() &&
+        (input.has_other_groups || (reader.is_open() && input.writers.size() > 1)))
+        decision.crossed_after = 0;
     State next =
         decision.owed.empty() && reader.request.is_resend_only ? State::done : State::decided;
     // A HEARTBEAT would end the reader's history, so none is sent while it may be empty.
     if (decision.owed.empty() && reader.is_open()) next = State::monitoring;
     if (const ArrivalSet judged = std::exchange(reader.deferred, {});
         next == State::done && !judged.empty()) {
-        Covered& progress = progress_.of(key_, reader.data.guid);
+        Progress& progress = progress_.of(key_, reader.data.guid);
         progress.miss_only(progress.missing.without(judged));
     }
     // The next run must know that the missing samples were left to live writers.
-    if (next == State::monitoring && decider_for(group_, reader).has_windows())
-        progress_.save(key_);
+    if (next == State::monitoring && has_windows(group_, reader)) progress_.save(key_);
     enter(reader, next, summary_of(decision));
 }
 
 // Crash cover prefers a lost resend to a duplicate at the sibling.
 void Delivery::share_with_siblings(const LateReader& reader) {
-    if (!decider_for(group_, reader).has_windows()) return;
+    if (!has_windows(group_, reader)) return;
     for (auto& [guid, sibling] : readers_) {
         if (!must_join(sibling, reader, readers_)) continue;
         Decision& decision = sibling.decision;
@@ -507,9 +454,7 @@ void Delivery::share_with_siblings(const LateReader& reader) {
         decision.owed.add(added);
         decision.spans.add(added);
         decision.last.add(reader.decision.last);
-        decision.series.add(reader.decision.series);
-        decision.unordered_after =
-            std::min(decision.unordered_after, reader.decision.unordered_after);
+        decision.crossed_after = std::min(decision.crossed_after, reader.decision.crossed_after);
         sibling.may_get_dispose = sibling.may_get_dispose || reader.may_get_dispose;
         sibling.resend_reason = resend_to_sibling;
         count_resent(sibling, added.count());
@@ -521,9 +466,9 @@ void Delivery::give_numbers() {
     for (const LateReader* reader : readers_in(State::decided))
         share_with_siblings(*reader);
     for (LateReader* reader : readers_in(State::decided)) {
-        if (reader->needs_repeats() && decider_for(group_, *reader).has_windows() &&
+        if (reader->needs_repeats() && has_windows(group_, *reader) &&
             resends_beside_history(*reader, readers_))
-            reader->settling.on_values_overheard();
+            reader->join.on_values_overheard();
     }
     action::Prepare prepare;
     for (LateReader* reader : readers_in(State::decided)) {
@@ -546,8 +491,7 @@ void Delivery::give_numbers() {
         reader->has_replay = reader->has_replay || !missing.empty();
         if (!missing.empty() && reader->needs_repeats())
             progress_.of(key_, share.reader)
-                .add_unordered(reader->decision.unordered_after, reader->decision.series);
-        progress_.of(key_, share.reader).unordered_through = store::max_arrival;
+                .join.add({.crossed_after = reader->decision.crossed_after});
         progress_.of(key_, share.reader).miss_only(std::move(missing));
         progress_.of(key_, share.reader).send(reader->decision.spans);
         enter(*reader, State::recording, "no other reader of the process is expected");

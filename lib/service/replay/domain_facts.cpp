@@ -120,9 +120,11 @@ bool was_live_with(const PublisherLife& life, const LateReader& reader) {
     const bool may_be_older = reader.data.created.valid() && !reader.location.is_local;
     const MonoTime since =
         std::min(reader.present_since, may_be_older ? reader.created : MonoTime::max());
+    const bool has_met_in_downtime =
+        life.was_live_before_start && reader.created_before != MonoTime::min();
     return life.publisher.origin == Publisher::Origin::discovered &&
            (life.publisher.is_live() || reader.entry == LateReader::Entry::returned ||
-            life.ended > since);
+            life.ended > since || has_met_in_downtime);
 }
 
 // Another live writer of the topic on the same host can verify a clock that is not ahead.
@@ -145,15 +147,6 @@ bool is_noticed_late(const ServedGroup& group,
     const MonoTime noticed = std::min(life.probed, life.removed);
     return noticed != MonoTime::max() && noticed > reader.present_since &&
            may_keep_history(group, source);
-}
-
-// A crash on another host is known only to within the publisher's lease. Meanwhile an outage may
-// have hidden a new reader there.
-bool may_have_met_before_crash(const PublisherLife& life, const LateReader& reader) {
-    return reader.is_found_late() && life.publisher.origin == Publisher::Origin::discovered &&
-           life.publisher.end == Publisher::End::crash &&
-           discovery::have_same_host(life.publisher.location, reader.location) &&
-           after(life.ended, Timing::rediscovery) > reader.created;
 }
 
 // The store keeps an outlived publisher's map if the survivor does not reach all of its readers.
@@ -190,47 +183,19 @@ MonoTime map_publishers_until(const SourceTable& sources, const ServedGroup& gro
     return until;
 }
 
-bool has_ended_in_earlier_run(const PublisherLife& life) {
-    return life.ended == MonoTime::min() && !life.was_live_before_start;
-}
-
-// See WriterState::has_earlier_end.
-bool has_earlier_end(const PublisherLife& life) {
-    const Publisher::End end = life.publisher.end;
-    return has_ended_in_earlier_run(life) &&
-           (end == Publisher::End::exit || end == Publisher::End::crash);
-}
-
-// See WriterState::had_end.
-bool had_end(const PublisherLife& life) {
-    return life.ended != MonoTime::min() ||
-           (life.appeared == MonoTime::min() && !life.was_live_before_start);
-}
-
-// For a writer that has ended unseen: when it was last heard, or else the end of the downtime.
-MonoTime unheard_until(const PublisherLife& life, const ServedGroup& group) {
-    return life.ended == MonoTime::min() ? group.opened : life.ended;
-}
-
 // The part of a writer's state that follows from its stored record.
 WriterState recorded_state(const ServedGroup& group,
                            const Publisher& publisher,
                            const LateReader& reader) {
     WriterState state{group.handle, group.last_written};
-    state.orders_by_source =
-        group.meta.qos.destination_order == DestinationOrderKind::by_source_timestamp;
     state.is_copy = publisher.origin == Publisher::Origin::copied;
     state.copied_through = publisher.copied_through;
     state.has_other_type = types::have_other_type_hash(group.replay.qos, reader.data.qos);
     state.is_observed = is_observed(group);
     state.clock = publisher.clock();
     state.overtaken = publisher.overtaken;
-    state.endpoint = publisher.endpoint;
     state.restarted_after = publisher.restarted_after;
     state.host = remote_host_of(publisher);
-    state.may_crash_unheard = publisher.end != Publisher::End::exit &&
-                              !reader.location.is_on_this_machine() &&
-                              discovery::have_same_host(publisher.location, reader.location);
     if (group.meta.key.keyed) {
         state.autodisposes_after = publisher.autodisposed_at;
     } else if (reader.data.vendor != vendor::eprosima && !reader.is_daemon()) {
@@ -371,15 +336,7 @@ std::optional<Pair::Traits> DomainFacts::traits(const SourceWriter& writer,
     const bool autodisposes =
         reader.data.vendor == vendor && !reader.is_daemon() &&
         applies_autodispose(*context_.groups.of_writer(writer.data.guid), writer.data);
-    const bool crosses_link = !reader.location.is_on_this_machine() &&
-                              !discovery::have_same_host(writer.location, reader.location);
-    return Pair::Traits{writer.source,
-                        vendor,
-                        serves_history,
-                        is_reliable,
-                        autodisposes,
-                        crosses_link,
-                        reader.location.is_on_this_machine()};
+    return Pair::Traits{writer.source, vendor, serves_history, is_reliable, autodisposes};
 }
 
 Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader) const {
@@ -404,11 +361,6 @@ Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader)
 
     // What can go wrong until they have?
     window.may_drop = !serves_history || keeps_too_little(writer, reader.rule);
-    // Any writer sends a new reader the samples that a crashed daemon has not acknowledged.
-    const bool may_have_held = writer.is_resumed && reader.created_before != MonoTime::min() &&
-                               !reader.was_served_before();
-    window.competes = (serves_history || may_have_held) && has_old_samples(window, writer, reader);
-    window.writes_early = serves_history && window.is_writer_new && relies_on_service;
 
     // How long does that take?
     window.is_between_hosts = !writer.location.is_local || !reader.location.is_local;
@@ -419,8 +371,6 @@ Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader)
                            after(reader.created, Timing::host_answer) < reader.appeared);
     const bool may_follow_outage = is_older && reader.entry != LateReader::Entry::stayed &&
                                    !discovery::have_same_host(writer.location, reader.location);
-    window.is_checked_twice = may_follow_outage || discovery::may_await_periodic_heartbeat(
-                                                       reader.data.vendor, writer.data.vendor);
     window.if_responsive = time_to_settle(window, writer, reader);
     if (is_back)
         window.if_responsive = std::max(window.if_responsive,
@@ -438,24 +388,6 @@ bool DomainFacts::may_have_matched_before_start(const Window& window,
     if (reader.entry == LateReader::Entry::stayed) return true;
     // A reader without a record gets the newest values in any case.
     return !reader.rule.drops_older() && !has_just_started(reader);
-}
-
-// Whether the writer may send the reader samples from before their match.
-bool DomainFacts::has_old_samples(const Window& window,
-                                  const SourceWriter& writer,
-                                  const LateReader& reader) const {
-    using Entry = LateReader::Entry;
-    const bool has_crashed = writer.has_written && !from_.publishers.of(writer.source).is_live();
-    const bool is_first = reader.entry == Entry::before_writers &&
-                          writer.appeared <= reader.appeared && !reader.precedes_daemon;
-    if (has_crashed || is_first) return false;
-    // A new writer with stored samples is back with its history.
-    if (!window.is_writer_new ||
-        context_.groups.of_writer(writer.data.guid)->authors.contains(writer.source))
-        return true;
-    // Of the endpoints that the daemon finds at its start, it cannot tell which came first.
-    return reader.precedes_daemon && reader.entry != Entry::stayed &&
-           writer.appeared <= after(reader.appeared, Timing::unreachable);
 }
 
 // While the daemon was down, or did not serve the topic.
@@ -494,10 +426,7 @@ WriterEvidence DomainFacts::evidence(const Guid& writer,
     // Until the store has taken note of a restart, the numbers stand for the earlier run's samples.
     if (!source.has_restarted)
         known.received = std::min(status->received, previous(source.first_delayed));
-    if (status->announced_last > status->received) known.unreceived = status->announced_last;
     known.last_unregister = source.last_unregister;
-    known.relies_on_service = discovery::relies_on_service(source.data);
-    known.has_uncommitted = status->committed < status->received;
     known.is_unheard = !has_all_samples(source, status);
     known.first_written = source.first_written;
     known.last_stamped = source.last_stamped;
@@ -507,15 +436,11 @@ WriterEvidence DomainFacts::evidence(const Guid& writer,
     const bool is_found_together =
         !reader.precedes_daemon &&
         (source.appeared == reader.appeared || reader.entry == LateReader::Entry::before_writers);
-    known.has_backlog =
+    const bool has_backlog =
         (source.appeared > reader.appeared || is_found_together) &&
         (!source.location.is_local || !reader.location.is_local) &&
         (has_skipped || after(source.first_written, Timing::endpoint_discovery) < source.appeared);
-    known.is_responsive = known.is_responsive && !known.has_backlog;
-    known.has_restarted_empty =
-        source.data.created.valid() &&
-        source.appeared > after(reader.appeared, Timing::unreachable) &&
-        from_.publishers.life_of(source.source).restarted_at == source.data.created;
+    known.is_responsive = known.is_responsive && !has_backlog;
     // Without a HEARTBEAT, as after a restart, the writer is taken to hold only its last sample.
     const SequenceNumber first = status->heartbeat_seen
                                      ? first_held(source, *status)
@@ -611,76 +536,14 @@ bool DomainFacts::has_unseen_writer(const LateReader& reader, bool counts_unhear
     });
 }
 
-bool DomainFacts::has_met(const LostWriters::Entry& lost, const LateReader& reader) const {
-    if (lost.offered.topic != reader.data.topic) return false;
-    const discovery::RemoteParticipant* owner = from_.replay.spdp().find(reader.data.guid.prefix);
-    return owner != nullptr && owner->found < lost.lost &&
-           discovery::match(lost.offered, reader.data) == discovery::MismatchReason::none &&
-           discovery::could_discover(lost.location, reader.location);
-}
-
-std::map<Guid, MonoTime> DomainFacts::unseen_returns(const LateReader& reader) const {
-    std::map<Guid, MonoTime> writers;
-    for (const LostWriters::Entry& lost : from_.lost_writers.all()) {
-        if (!has_met(lost, reader)) continue;
-        // A message from the writer's process shows the outage as well as another writer does.
-        const MonoTime heard = from_.writers.participants().expired().heard(lost.writer.prefix);
-        const MonoTime returned =
-            std::max(lost.link_returned, heard >= lost.lost ? heard : MonoTime::min());
-        if (returned != MonoTime::min()) writers.emplace(lost.writer, returned);
+std::vector<WriterEnd> DomainFacts::writer_ends(const LateReader& reader) const {
+    std::vector<WriterEnd> ends;
+    for (const WriterEnds::Entry& entry : from_.writer_ends.of_topic(reader.data.topic)) {
+        if (discovery::match(entry.offered, reader.data) == discovery::MismatchReason::none &&
+            discovery::could_discover(entry.end.location, reader.location))
+            ends.push_back(entry.end);
     }
-    return writers;
-}
-
-std::optional<Guid> DomainFacts::long_lost_writer(const LateReader& reader, MonoTime now) const {
-    const discovery::Spdp& spdp = from_.writers.participants();
-    // The writer may have last heard the daemon one period before the outage.
-    const Duration silence = to_duration(spdp.own().lease) - spdp.period();
-    for (const LostWriters::Entry& lost : from_.lost_writers.all()) {
-        if (now > after(lost.last_heard, silence) && has_met(lost, reader)) return lost.writer;
-    }
-    return std::nullopt;
-}
-
-bool DomainFacts::may_have_met_unseen(const Guid& source, const LateReader& reader) const {
-    const PublisherLife& life = from_.publishers.life_of(source);
-    const bool has_ended_earlier = has_ended_in_earlier_run(life);
-    if (has_ended_earlier && !reader.settling.may_be_unsettled(source)) return false;
-    // No pair has seen the end of a writer that left before the daemon had found the reader again.
-    const bool is_unseen = life.ended == MonoTime::min() ||
-                           (life.has_ended_unheard && life.removed <= reader.appeared);
-    if (life.was_live_before_start && is_unseen &&
-        ((reader.precedes_daemon && !life.publisher.is_of_earlier_boot) ||
-         reader.was_served_before() || reader.settling.has_record()))
-        return true;
-    // When all leases of the reader's host expired, only the link may have been down.
-    MonoTime returned = from_.reachability.returned(reader.location.host);
-    if (reader.was_cut_off && life.ended == MonoTime::min()) returned = reader.appeared;
-    const Publisher& publisher = life.publisher;
-    // The record does not say whether an outage has hidden the last samples before an exit.
-    const bool has_clean_end = publisher.end == Publisher::End::exit &&
-                               !(has_ended_earlier && reader.settling.has_record());
-    if (publisher.is_live() || has_clean_end || reader.location.is_local ||
-        !discovery::have_same_host(publisher.location, reader.location) ||
-        after(returned, Timing::rediscovery) < reader.appeared)
-        return false;
-    // A reader that was created just now was not there during the outage.
-    return after(reader.created, Timing::unreachable) <= reader.appeared;
-}
-
-bool DomainFacts::was_cut_off_with(const PublisherLife& life, const LateReader& reader) const {
-    if (reader.location.is_local ||
-        !discovery::have_same_host(life.publisher.location, reader.location))
-        return false;
-    const MonoTime left = from_.reachability.left(reader.location.host);
-    // The link has worked since the reader's creation, and the writer was gone before that.
-    if (reader.has_known_age && life.removed < reader.created && reader.created < left)
-        return false;
-    // A writer that had ended long before the outage has written nothing during it.
-    const bool has_no_end = life.ended == MonoTime::min() && life.was_live_before_start;
-    const MonoTime last_heard =
-        has_no_end ? started_ : std::max(life.ended, life.publisher.ended_at);
-    return after(last_heard, Timing::rediscovery) > left;
+    return ends;
 }
 
 WriterState DomainFacts::writer_state(const ServedGroup& group,
@@ -695,8 +558,6 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
     const auto* owner = from_.writers.participants().find(source.prefix);
     result.is_live = publisher.is_live() && has_endpoint(group, source, owner != nullptr);
     result.has_ended = !result.is_live;
-    result.has_earlier_end = has_earlier_end(life);
-    result.had_end = had_end(life);
     const MonoTime heard = owner != nullptr && result.is_live ? owner->heard : MonoTime::min();
     result.last_heard = std::max(heard, life.ended);
     result.has_successor = publisher.is_live() && (owner != nullptr || !result.is_live) &&
@@ -707,21 +568,6 @@ WriterState DomainFacts::writer_state(const ServedGroup& group,
     result.is_end_noticed_late = result.has_ended && is_noticed_late(group, source, life, reader);
     result.is_outlived = reader.rule.is_one_map &&
                          is_outlived(life, from_.publishers.lives_on(group.meta.key), reader);
-    // The program is back, but its run from before the daemon's start has ended unseen.
-    if (life.absent_endpoint != Guid{} && reader.was_served_before() &&
-        decider_for(group, reader).has_windows())
-        result.ended_unseen = MonoTime::min();
-    if (!result.is_live && decider_for(group, reader).has_windows()) {
-        if (may_have_met_unseen(source, reader)) result.ended_unseen = unheard_until(life, group);
-        result.was_beside_reader = result.ended_unseen && was_cut_off_with(life, reader);
-        const bool has_matched_unseen = result.ended_unseen ||
-                                        (reader.precedes_daemon && result.is_heard) ||
-                                        may_have_met_before_crash(life, reader);
-        if (has_matched_unseen && !reader.was_served_before() && may_keep_history(group, source)) {
-            result.is_heard = true;
-            result.heard_after = 0;
-        }
-    }
 
     // May the daemon send the reader the writer's samples?
     result.is_foreign = is_foreign(group, publisher, reader) ||
@@ -835,20 +681,6 @@ std::set<std::string> DomainFacts::looping_frames(const ServedGroup& group,
         });
     std::erase_if(looping, [&](const auto& frame) { return newest.at(frame).id.writer != source; });
     return looping;
-}
-
-bool DomainFacts::is_disputed(const ServedGroup& group,
-                              const Guid& source,
-                              const std::string& frame,
-                              const LateReader& reader) const {
-    if (!from_.publishers.of(source).frames.contains(frame)) return false;
-    const OrderedValue own = frame_of(source, frame);
-    return std::ranges::any_of(rivals_of(group, source, reader), [&](const Guid& rival) {
-        if (!from_.publishers.of(rival).frames.contains(frame)) return false;
-        const OrderedValue theirs = frame_of(rival, frame);
-        return theirs.is_live && !have_one_clock(theirs, own) &&
-               theirs.order.may_be_newer_than(own.order);
-    });
 }
 
 std::set<std::string> DomainFacts::frames_of(const Guid& source) const {

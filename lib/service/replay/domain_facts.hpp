@@ -10,7 +10,6 @@
 #include "service/peers/ended_processes.hpp"
 #include "service/peers/peer_services.hpp"
 #include "service/replay/late_reader.hpp"
-#include "service/replay/lost_writers.hpp"
 #include "service/replay/reachability.hpp"
 #include "service/replay/reader_progress.hpp"
 
@@ -30,7 +29,7 @@ class DomainFacts final : public DeliveryFacts {
         const PeerServices& peers;
         const EndedProcesses& ended;
         const Reachability& reachability;
-        const LostWriters& lost_writers;
+        const WriterEnds& writer_ends;
         const ReaderProgress& progress;
     };
     DomainFacts(const Context& context, const Sources& sources)
@@ -62,9 +61,7 @@ class DomainFacts final : public DeliveryFacts {
                                                            const Guid& source,
                                                            const std::set<std::string>& frames,
                                                            const LateReader& reader) const override;
-    [[nodiscard]] std::map<Guid, MonoTime> unseen_returns(const LateReader& reader) const override;
-    [[nodiscard]] std::optional<Guid> long_lost_writer(const LateReader& reader,
-                                                       MonoTime now) const override;
+    [[nodiscard]] std::vector<WriterEnd> writer_ends(const LateReader& reader) const override;
     [[nodiscard]] std::set<std::string> frames_of(const Guid& source) const override;
     [[nodiscard]] bool has_unseen_writer(const LateReader& reader,
                                          bool counts_unheard) const override;
@@ -99,11 +96,6 @@ class DomainFacts final : public DeliveryFacts {
     // Nothing: the writer is on this machine, or has had time to discover its readers again.
     [[nodiscard]] std::optional<WriterSilence> recent_silence(const SourceWriter& writer,
                                                               MonoTime now) const;
-    // Whether another live publisher has the frame with a later timestamp from another clock.
-    [[nodiscard]] bool is_disputed(const ServedGroup& group,
-                                   const Guid& source,
-                                   const std::string& frame,
-                                   const LateReader& reader) const;
     // Those of the source's transforms, given by child frame with their parents, that would close
     // a loop with live or newer ones of other publishers.
     [[nodiscard]] std::set<std::string> looping_frames(const ServedGroup& group,
@@ -114,8 +106,6 @@ class DomainFacts final : public DeliveryFacts {
     [[nodiscard]] bool sends_key_hashes(const Guid& source) const;
 
   private:
-    // Whether the writer knew the reader's process, and would match the reader.
-    [[nodiscard]] bool has_met(const LostWriters::Entry& lost, const LateReader& reader) const;
     // The other authors of the topic whose samples the reader can get.
     [[nodiscard]] std::vector<Guid> rivals_of(const ServedGroup& group,
                                               const Guid& source,
@@ -126,16 +116,8 @@ class DomainFacts final : public DeliveryFacts {
     [[nodiscard]] bool is_uncovered(const ServedGroup& group,
                                     const Guid& source,
                                     const LateReader& reader) const;
-    // Whether a writer that has ended, or seems to, may have sent the reader its history while the
-    // daemon was down or cut off.
-    [[nodiscard]] bool may_have_met_unseen(const Guid& source, const LateReader& reader) const;
-    // Whether such a writer was on the reader's host when the link to that host failed.
-    [[nodiscard]] bool was_cut_off_with(const PublisherLife& life, const LateReader& reader) const;
     [[nodiscard]] bool may_have_matched_before_start(const Window& window,
                                                      const LateReader& reader) const;
-    [[nodiscard]] bool has_old_samples(const Window& window,
-                                       const SourceWriter& writer,
-                                       const LateReader& reader) const;
     [[nodiscard]] bool have_stayed_matched(const SourceWriter& writer,
                                            const LateReader& reader) const;
 

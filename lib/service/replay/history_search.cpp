@@ -21,7 +21,7 @@ void HistorySearch::add(const ReaderScope& scope) {
     for (const ServedGroup* group : scope.competing_groups()) {
         // A replay ends with the newest value that the reader can read.
         const Reordering& order = input.reader.doubts.order;
-        const bool is_unreadable = (order.follows_replay() || !order.overtaken.empty()) &&
+        const bool is_unreadable = (order.follows_replay() || input.ends_with_newest) &&
                                    types::have_other_type_hash(group->replay.qos, reader.data.qos);
         if (group->state == ServedGroup::State::open && !is_unreadable)
             unsurveyed_[group->handle].push_back(reader.data.guid);
@@ -34,7 +34,7 @@ void HistorySearch::add(const ReaderScope& scope) {
         });
     const bool needs_all = !input.is_resend_only || !input.moved.empty() ||
                            !input.gaps.evictable.empty() || input.has_contested_disposes() ||
-                           input.has_heard_rivals() || (input.rule.drops_older() && is_unordered);
+                           ((input.ends_with_newest || input.rule.drops_older()) && is_unordered);
     survey_next_ = survey_start_ = std::min(survey_start_, needs_all ? 0 : range.first);
 }
 
@@ -60,7 +60,7 @@ void HistorySearch::on_page(const store::SamplesListed& page,
     const Arrival next = is_last ? 0 : page.samples.back().last_arrival() + 1;
     for (LateReader* reader : readers) {
         Decision& decision = reader->decision;
-        decision.unordered_after = std::min(decision.unordered_after, page.last_arrival);
+        decision.crossed_after = std::min(decision.crossed_after, page.last_arrival);
         if (unsurveyed_.empty()) {
             decide(page.samples, reader->round, decision);
         } else if (std::ranges::count(unsurveyed_.begin()->second, reader->data.guid) != 0) {

@@ -1,131 +1,24 @@
 #include "service/replay/input_builder.hpp"
 
-#include "discovery/client_marks.hpp"
-#include "service/replay/decider.hpp"
+#include "discovery/peer_facts.hpp"
 #include "service/replay/late_reader.hpp"
+#include "service/replay/veto.hpp"
 #include "service/replay/writer_history.hpp"
-#include "service/rules/topic_kind.hpp"
 
 #include <algorithm>
 
 namespace durability::service {
 namespace {
 
-// The writers that have ended, or are silent, and may have unrecorded samples, each with the latest
-// time of such a sample. That time also covers the backlogs of writers that were discovered with
-// it.
-std::map<Guid, MonoTime> unheard_ends(const ReaderScope& scope) {
-    if (!scope.decider().has_windows()) return {};
-    std::map<Guid, MonoTime> ends = scope.reader.settling.unheard().ended();
-    for (const auto& [writer, link_returned] : scope.facts.unseen_returns(scope.reader))
-        ends[writer] = link_returned;
-    for (const auto& [writer, pair] : scope.reader.settling.pairs()) {
-        if (pair.answer() != Pair::Answer::none) continue;
-        const WriterEvidence known = scope.evidence(writer, pair);
-        if (known.is_unheard) ends.emplace(writer, known.heard);
-    }
-    std::erase_if(ends, [](const auto& end) { return end.second == MonoTime::min(); });
-    for (auto& [writer, heard] : ends)
-        heard = after(heard, Timing::endpoint_discovery);
-    return ends;
-}
-
-// A writer that has ended unheard, or has not answered since the reader's outage, may have replaced
-// its own values.
-void mark_unheard(const std::map<Guid, MonoTime>& ends,
-                  const std::map<Guid, MonoTime>& unanswered,
-                  MonoTime until,
-                  RoundInput& input) {
-    for (auto& writer : input.writers) {
-        WriterState& state = writer.second;
-        const auto is_in = [&](const std::map<Guid, MonoTime>& writers) {
-            return writers.contains(writer.first) || writers.contains(state.endpoint);
-        };
-        if (is_in(ends) || is_in(unanswered)) state.ended_unseen = until;
-        if (is_in(unanswered)) state.was_beside_reader = true;
-    }
-}
-
-// Which values a writer may have replaced at the reader, in an outage that it has not outlived.
-void add_unheard(const ReaderScope& scope, WallTime now, RoundInput& input) {
-    const LateReader& reader = scope.reader;
-    const bool is_keep_last = scope.group.meta.contract.history == ContractHistory::keep_last;
-    // A log's samples are sent in any case, and so are the repeats that they need.
-    const Doubts& doubts = input.reader.doubts;
-    const bool only_repeats = reader.rule.kind != OrderingRule::Kind::log && input.is_resend_only &&
-                              doubts.lacks.empty() && !doubts.order.follows_replay();
-    if (has_frames(scope.group) || discovery::ignores_older_values(reader.data) ||
-        !(is_keep_last || reader.rule.drops_older() || only_repeats) || supplements_log(scope))
-        return;
-    Unheard unheard{unheard_ends(scope), reader.settling.unheard().link_returned()};
-    const Unheard& at_siblings = reader.request.unheard_at_siblings;
-    unheard.add(at_siblings);
-    auto& [ends, link_returned] = unheard;
-    std::optional<MonoTime> until;
-    for (const auto& [writer, end] : ends)
-        until = std::max(until, std::optional(end));
-    bool was_cut_off = reader.settling.unheard().has_cut_off_writer() ||
-                       at_siblings.link_returned != MonoTime::min();
-    for (const auto& [source, state] : input.writers) {
-        if (!reader.settling.has_record()) break;
-        until = std::max(until, state.ended_unseen);
-        if (!state.was_beside_reader || !reader.was_cut_off) continue;
-        link_returned = std::max(link_returned, reader.appeared);
-        was_cut_off = true;
-    }
-    // A writer beside the reader may have written until the link returned. The backlogs that arrive
-    // just afterwards are no newer.
-    if (link_returned != MonoTime::min()) {
-        until = std::max(until, std::optional(after(link_returned, Timing::periodic_repair)));
-        // Otherwise the outage is the daemon's downtime, which has ended with the reader's match.
-        input.gaps.is_behind_link =
-            was_cut_off && (reader.was_cut_off || link_returned > reader.appeared);
-    }
-    if (!until) return;
-    input.reader.left_at = reader.request.left_at;
-    input.reader.was_served_in_last_run =
-        reader.entry == LateReader::Entry::stayed && !reader.request.was_never_served;
-    input.gaps.concerns_sibling = !at_siblings.empty();
-    // A first history would also reach the older sibling.
-    input.gaps.was_matched = reader.settling.unheard().has_writer_of_last_run() ||
-                             (reader.request.reaches_older_sibling && input.gaps.concerns_sibling);
-    input.gaps.unheard_after = std::max(scope.progress.arrival_at(*until), input.backlog.last);
-    input.gaps.unheard_until = now - (scope.now - std::max(*until, scope.group.opened));
-    const auto& unanswered = reader.settling.unheard().unanswered();
-    mark_unheard(ends, unanswered, *until, input);
-    const auto was_beside = [](const auto& entry) { return entry.second.was_beside_reader; };
-    input.reader.has_only_first_history = reader.request.was_never_served && !reader.has_decided &&
-                                          unanswered.empty() &&
-                                          std::ranges::none_of(input.writers, was_beside);
-}
-
 // The writers of the group's stored samples.
 void add_writers(const ReaderScope& scope, const ServedGroup& group, RoundInput& input) {
-    const LateReader& reader = scope.reader;
     for (const Guid& source : group.authors) {
         if (&group != &scope.group && scope.group.authors.contains(source))
             input.moved.insert(source);
-        WriterState state = scope.facts.writer_state(group, source, reader);
+        WriterState state = scope.facts.writer_state(group, source, scope.reader);
         if (state.last_heard != MonoTime::min())
             state.live_through = scope.progress.arrival_at(state.last_heard);
-        if (state.is_heard) {
-            const bool has_heard_all = state.heard_after == 0 ||
-                                       reader.entry == LateReader::Entry::returned ||
-                                       (state.has_ended && may_keep_history(group, source));
-            // Any writer sends a new reader the samples that the daemon has not acknowledged yet.
-            const MonoTime since = reader.present_since - Timing::first_acknowledgement;
-            state.heard_after = has_heard_all ? 0 : scope.progress.arrival_at(since);
-            input.reader.has_other_input = true;
-        }
-        // Another daemon may have served the reader, in this one's place or before its start.
-        const bool may_be_served =
-            reader.left_to != unknown_prefix || reader.created_before != MonoTime::min();
-        if ((may_be_served || reader.request.reaches_older_sibling) && input.rule.drops_older()) {
-            state.heard_after = 0;
-            input.reader.has_other_input = true;
-        }
-        state.had_window =
-            reader.entry == LateReader::Entry::returned && reader.settling.may_be_unsettled(source);
+        input.reader.has_other_input = input.reader.has_other_input || state.is_heard;
         input.writers[source] = state;
     }
 }
@@ -159,7 +52,21 @@ void add_share(const ReaderScope& scope, const Guid& guid, const Pair& pair, Rou
     if ((pair.is_ahead(evidence) || has_purged_map) &&
         (own == nullptr || !scope.group.is_outranked(*own)))
         input.gaps.unstored.push_back({source, pair.held().last});
-    if (!scope.decider().expect_history(scope, {pair, evidence, own}, share)) return;
+    if (input.is_cover) {
+        share.history = {SequenceNumber{1}, max_sequence_number};
+        share.is_sent = true;
+        // A needless repeat could follow a newer value that crash cover does not record.
+        if (own != nullptr &&
+            std::min(own->appeared, own->first_written) > scope.reader.join.served())
+            share.fence = {};
+    } else if (pair.traits.serves_history) {
+        share.history = {pair.held().first, std::max(pair.held().last, evidence.received)};
+        share.is_sent = pair.has_served();
+        share.operations_understood =
+            discovery::understands_operations(scope.reader.data.vendor, pair.traits.vendor);
+    } else {
+        return;
+    }
     const bool may_have_holes = scope.group.meta.key.keyed && !input.rule.drops_older();
     // The depth of a writer that has ended since its answer is no longer known.
     if (own == nullptr && may_have_holes && scope.group.authors.contains(source))
@@ -180,8 +87,8 @@ void add_share(const ReaderScope& scope, const Guid& guid, const Pair& pair, Rou
 
 // What the probes have shown.
 void add_answers(const ReaderScope& scope, RoundInput& input) {
-    const Settling& settling = scope.reader.settling;
-    for (const auto& [guid, pair] : settling.pairs()) {
+    const Join& join = scope.reader.join;
+    for (const auto& [guid, pair] : join.pairs()) {
         const Guid& source = pair.traits.source;
         const bool is_silent = pair.answer() == Pair::Answer::none;
         if (!is_silent) add_share(scope, guid, pair, input);
@@ -190,28 +97,43 @@ void add_answers(const ReaderScope& scope, RoundInput& input) {
             input.shares[source] = {.history = {SequenceNumber{1}, pair.held().last},
                                     .is_sent = true};
         // Crash cover needs a crash. Requested durability also serves for a silent writer.
-        if (!input.is_cover && settling.sender_of(source) == nullptr)
+        if (!input.is_cover && join.sender_of(source) == nullptr)
             input.writers[source].is_live = false;
         // Of two live publishers that are probed together, either can answer first.
         if (!is_silent && !pair.has_ended() && input.writer(source).is_live)
             input.writers[source].is_outlived = false;
-        // The writer may have sent what it held, although the daemon does not count on that.
-        const bool has_met = pair.traits.serves_history && input.writer(source).is_heard;
-        if ((is_silent && has_met) ||
-            (!pair.held().empty() && (is_silent || !may_keep_history(scope.group, source))))
-            input.writers[source].heard_after = 0;
     }
 }
 
-// What the settling windows have shown.
+// What the windows have shown.
 void add_windows(const ReaderScope& scope, RoundInput& input) {
     for (const auto& [source, lack] : input.reader.doubts.lacks) {
         if (lack.may_have_holes && scope.group.meta.key.keyed)
             input.sparse_writers.try_emplace(source, WriterDepth{}, SequenceRange{});
     }
-    for (const auto& [source, after] : scope.reader.settling.autodisposing()) {
+    for (const auto& [source, after] : scope.reader.join.autodisposing()) {
         if (input.writers.contains(source)) input.writers.at(source).disposed_after = after;
     }
+}
+
+StoreGaps gaps_for(const ReaderScope& scope, WallTime now) {
+    const LateReader& reader = scope.reader;
+    StoreGaps gaps{.values = gaps_of(scope, now)};
+    std::ranges::copy(reader.request.gaps_at_siblings, std::back_inserter(gaps.values));
+    if (reader.rule.is_one_map) gaps.last_map = scope.group.last_written_in_run;
+    if (scope.has_windows()) {
+        gaps.has_unrecorded_writer =
+            newest_value_wins(scope.group) && scope.facts.has_unseen_writer(reader, false);
+        gaps.evictable = evictable_sources(scope);
+    } else if (scope.group.policy.is_cover()) {
+        // An unrecorded writer makes all sources WriterState::is_withheld. But a new node may have
+        // given the reader a value, and ended before it has named its writer. That risk is not
+        // taken on a topic that may be a command.
+        gaps.has_unrecorded_writer = scope.group.policy.is_for_local_readers() &&
+                                     !reader.request.is_resend_only &&
+                                     scope.facts.may_have_unnamed_writer(reader);
+    }
+    return gaps;
 }
 
 // A reader that asks lacks whatever it has neither acknowledged nor named, and no sample can harm
@@ -248,22 +170,8 @@ void add_request(const ReaderScope& scope, RoundInput& input) {
 
 }  // namespace
 
-Unheard unheard_writers_of(const ReaderScope& scope) {
-    const LateReader& reader = scope.reader;
-    Unheard unheard{unheard_ends(scope), reader.settling.unheard().link_returned()};
-    if (!reader.settling.has_record()) return unheard;
-    for (const ServedGroup* group : scope.competing_groups()) {
-        for (const Guid& source : group->authors) {
-            const WriterState state = scope.facts.writer_state(*group, source, reader);
-            if (state.ended_unseen) unheard.add({{{source, *state.ended_unseen}}});
-            if (state.was_beside_reader && reader.was_cut_off) unheard.add({{}, reader.appeared});
-        }
-    }
-    return unheard;
-}
-
 RoundInput build_round_input(const ReaderScope& scope,
-                             const Covered& progress,
+                             const Progress& progress,
                              std::uint64_t samples_taken,
                              WallTime now) {
     const LateReader& reader = scope.reader;
@@ -272,21 +180,22 @@ RoundInput build_round_input(const ReaderScope& scope,
                      .reader = {.missing = progress.missing,
                                 .acknowledged = progress.acknowledged,
                                 .released = reader.request.released,
-                                .doubts = reader.settling.round_doubts(),
+                                .doubts = reader.join.round_doubts(),
                                 .has_other_input = reader.has_decided ||
                                                    reader.was_served_before() || groups.size() > 1,
-                                .receipts = reader.settling.receipts(),
+                                .receipts = reader.join.receipts(),
                                 .held = progress.left_to_writers},
-                     .gaps = scope.decider().gaps(scope),
+                     .gaps = gaps_for(scope, now),
                      .backlog = scope.progress.backlog(),
                      .samples_taken = samples_taken,
                      .is_cover = scope.group.policy.is_cover(),
                      .is_resend_only = reader.request.is_resend_only,
-                     .repeats_at_once = reader.request.repeats_at_once};
+                     .has_other_groups = groups.size() > 1};
     input.rule.spares_sibling = reader.request.spares_sibling;
-    if (input.rule.is_one_map) input.gaps.last_map = scope.group.last_written_in_run;
-    std::ranges::copy(reader.request.missed_at_siblings, std::back_inserter(input.gaps.missed));
-    std::ranges::copy(unreceived_values(scope, now), std::back_inserter(input.gaps.missed));
+    // Another daemon may have served the reader, in this one's place or before its start.
+    input.reader.may_have_any = reader.left_to != unknown_prefix ||
+                                reader.created_before != MonoTime::min() ||
+                                reader.request.reaches_older_sibling;
     for (const ServedGroup* group : groups) {
         if (group != &scope.group) add_writers(scope, *group, input);
         add_limits(*group, input.gaps);
@@ -295,8 +204,9 @@ RoundInput build_round_input(const ReaderScope& scope,
     add_writers(scope, scope.group, input);
     add_answers(scope, input);
     add_windows(scope, input);
-    add_unheard(scope, now, input);
     add_request(scope, input);
+    input.ends_with_newest =
+        !input.rule.drops_older() && reader.needs_repeats() && input.reader.has_other_input;
     return input;
 }
 

@@ -5,8 +5,8 @@
 #include "discovery/endpoint_data.hpp"
 #include "discovery/location.hpp"
 #include "service/replay/history_request.hpp"
+#include "service/replay/join.hpp"
 #include "service/replay/round/decision.hpp"
-#include "service/replay/settling.hpp"
 #include "service/replay/waiting.hpp"
 
 #include <cstdint>
@@ -44,12 +44,9 @@ struct LateReader {
     // Why the current round runs, besides missing samples and doubts. See RoundInput.
     struct Request {
         bool is_resend_only{false};
-        bool spares_sibling{false};  // so only the newest values are resent
-        bool repeats_at_once{false};
-        std::vector<OrderedValue> missed_at_siblings{};  // StoreGaps::missed; see is_reached()
-        Unheard unheard_at_siblings{};
-        std::vector<Guid> follows{};  // the siblings that are not reached, see follows()
-        Arrival left_at{store::max_arrival};
+        bool spares_sibling{false};                    // so only the newest values are resent
+        std::vector<OrderedValue> gaps_at_siblings{};  // see is_reached()
+        std::vector<Guid> follows{};        // the siblings that are not reached, see follows()
         bool reaches_older_sibling{false};  // which may have newer values from their writers
         bool has_crossed{false};       // a live value has replaced a sample that may be on its way
         bool was_never_served{false};  // by its record from the daemon's last run
@@ -99,7 +96,7 @@ struct LateReader {
     MonoTime launch_asked{MonoTime::min()};
     MonoTime link_asked{MonoTime::min()};  // likewise for the reader's own participant
 
-    Settling settling;
+    Join join;
     Request request;
     Round round;  // empty until the search begins, and once the reader is done
     Decision decision;
@@ -114,6 +111,7 @@ struct LateReader {
     std::string_view resend_reason;
     MonoTime delivered{MonoTime::min()};  // when it last acknowledged a round
     MonoTime progress_due{MonoTime::max()};
+    MonoTime reached_due{MonoTime::min()};  // when Progress::reached is next saved
 
     [[nodiscard]] bool is_daemon() const { return daemon_run.has_value(); }
     [[nodiscard]] bool has_request(RequestProgress::Phase phase) const {
@@ -140,12 +138,9 @@ struct LateReader {
     [[nodiscard]] bool asks_for_history() const;
     // Whether the order in which it gets the values of an instance can leave it in a wrong state.
     [[nodiscard]] bool needs_repeats() const;
-    // Since when the reader may have values that a stored one would replace. max(): it keeps them
-    // all.
-    [[nodiscard]] MonoTime overwritable_since() const {
-        if (rule.kind == OrderingRule::Kind::log) return MonoTime::max();
-        const bool is_new = !was_served_before() || (request.was_never_served && has_known_age);
-        return is_new ? created : MonoTime::min();
+    // Whether the reader may have existed at that time.
+    [[nodiscard]] bool existed_at(MonoTime time) const {
+        return created <= time || (was_served_before() && !has_known_age);
     }
     [[nodiscard]] bool is_open() const {
         return !decision.promised.empty() || !decision.deferred.empty() || !orphaned.empty();

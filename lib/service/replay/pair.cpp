@@ -25,9 +25,6 @@ void Pair::open(const Window& window) {
         window_.after = std::min(earlier.after, window.after);
         window_.written = std::min(earlier.written, window.written);
         window_.may_drop = earlier.may_drop || window.may_drop;
-        window_.competes = earlier.competes || window.competes;
-        window_.writes_early = earlier.writes_early || window.writes_early;
-        window_.interrupts_discovery = earlier.interrupts_discovery || !earlier.is_outage;
     }
     has_window_ = true;
     phase_ = Phase::open;
@@ -37,7 +34,6 @@ void Pair::open(const Window& window) {
 void Pair::ask(const WriterEvidence& known, MonoTime now) {
     const bool is_silent = answer_ == Answer::none && known.heard <= asked_;
     if (is_silent || answer_ == Answer::pending) return;
-    has_returned_ = has_returned_unanswered(known.heard);
     asked_ = now;
     received_ = known.received;
     answer_ = Answer::pending;
@@ -46,7 +42,7 @@ void Pair::ask(const WriterEvidence& known, MonoTime now) {
 
 void Pair::on_answer(SequenceRange held, MonoTime now) {
     const Answer before = std::exchange(answer_, Answer::given);
-    has_ended_ = has_returned_ = has_competed_in_silence_ = false;
+    has_ended_ = false;
     if (!std::exchange(is_asked_again_, false) && before == Answer::given) return;
     // Fast DDS lowers its last number when it drops an unregistered instance.
     const SequenceNumber last = std::max(held.last, received_);
@@ -72,23 +68,10 @@ void Pair::add_dropped(SequenceRange held, Doubts& doubts) {
                window_.is_outage ? resend_after_drop_in_outage : resend_after_drop);
 }
 
-void Pair::add_competitor(bool has_written, Reordering& order) const {
-    if (!window_.competes && !(window_.writes_early && has_written)) return;
-    // A writer that has answered without a history can only have written newer values since.
-    const bool has_answered = asked_ != MonoTime::min() && answer_ == Answer::given;
-    if (!has_written && has_answered && held_.last.value == 0) return;
-    if (order.competing.insert(traits.source).second && !window_.competes)
-        order.early_writers.insert(traits.source);
-}
-
 void Pair::on_end(const EndedWriter& ended, Doubts& doubts) {
     has_ended_ = true;
     const bool needs_window = ended.group != nullptr && !ended.group->policy.is_cover();
     if (answer_ == Answer::pending || (needs_window && !has_window_)) answer_ = Answer::none;
-    const bool has_written = ended.group != nullptr && ended.group->authors.contains(ended.source);
-    if (ended.relies_on_service) add_early_writes();
-    const bool has_competed = has_competed_in_silence_ && ended.last_heard <= asked_;
-    if (is_active() && !ended.is_empty && !has_competed) add_competitor(has_written, doubts.order);
     // Between hosts, only probes that go on until the timeout confirm the early end of a window.
     const bool is_unconfirmed = std::exchange(due_, MonoTime::max()) != MonoTime::max() &&
                                 window_.is_between_hosts &&
@@ -115,15 +98,6 @@ void Pair::on_end(const EndedWriter& ended, Doubts& doubts) {
                window_.is_outage ? resend_after_outage : resend_after_short_life);
 }
 
-// A repeat at the end of the writer's lease would come many seconds after the value that it
-// repairs.
-void Pair::on_silence(const WriterEvidence& known, Reordering& order) {
-    answer_ = Answer::none;
-    has_competed_in_silence_ = traits.is_reader_local && is_active() && window_.competes &&
-                               !has_returned_unanswered(known.heard);
-    if (has_competed_in_silence_) add_competitor(known.received.value > 0, order);
-}
-
 // Dust DDS and RustDDS send no HEARTBEAT once everything is acknowledged. From the vendors that do,
 // what arrives just after the probe may have been sent before a crash.
 bool Pair::has_outlived_probe(MonoTime heard) const {
@@ -132,32 +106,14 @@ bool Pair::has_outlived_probe(MonoTime heard) const {
     return heard > after(asked_, always_answers ? Timing::round_trip : Duration{});
 }
 
-void Pair::add_early_writes() {
-    window_.writes_early = window_.writes_early || (traits.serves_history && window_.is_writer_new);
-}
-
-// What the writer has turned out to do since the window was opened.
-void Pair::add_risks(const WriterEvidence& known) {
-    // A new run without its database has none of the stored samples.
-    if (known.has_restarted_empty && window_.is_writer_new) window_.competes = false;
-    // A writer without a history still sends what it holds for lack of an acknowledgement.
-    const bool sends_unacknowledged = !traits.serves_history && !window_.is_writer_new &&
-                                      (known.missed > window_.since || !held_.empty());
-    window_.competes = window_.competes || sends_unacknowledged || known.has_backlog;
-    if (known.relies_on_service) add_early_writes();
-    // A writer of any depth drops the instances that it unregisters, unless a matched reader lacks
-    // them.
-    const bool is_matched = window_.is_outage && !window_.interrupts_discovery;
-    window_.may_drop = window_.may_drop || (!is_matched && known.last_unregister > window_.written);
-}
-
 bool Pair::step(const WriterEvidence& known, const Timing& timing, MonoTime now, Doubts& doubts) {
     if (answer_ == Answer::pending && now >= after(asked_, timing.writer_answer)) {
         if (known.held && has_outlived_probe(known.heard)) on_answer(*known.held, now);
-        if (answer_ == Answer::pending) on_silence(known, doubts.order);
+        if (answer_ == Answer::pending) answer_ = Answer::none;
     }
     if (!is_active()) return false;
-    add_risks(known);
+    // A writer of any depth drops the instances that it unregisters.
+    window_.may_drop = window_.may_drop || known.last_unregister > window_.written;
     const MonoTime end = end_of(window_, known);
     if (phase_ == Phase::settled && now >= due_) {
         due_ = MonoTime::max();
@@ -167,8 +123,6 @@ bool Pair::step(const WriterEvidence& known, const Timing& timing, MonoTime now,
             window_.is_trusted = true;
             phase_ = Phase::open;
             due_ = now;
-        } else if (window_.is_checked_twice) {
-            add_competitor(known.received.value > 0, doubts.order);
         }
     }
     bool probes = false;
@@ -202,12 +156,8 @@ void Pair::conclude(const WriterEvidence& known, MonoTime now, Doubts& doubts) {
         return;
     }
     phase_ = Phase::settled;
-    add_competitor(known.received.value > 0, doubts.order);
-    if (window_.is_between_hosts && (window_.may_drop || window_.may_reorder()) &&
-        now < after(window_.since, window_.timeout))
+    if (window_.is_between_hosts && window_.may_drop && now < after(window_.since, window_.timeout))
         due_ = after(window_.since, window_.timeout);
-    if (window_.may_reorder() && window_.is_checked_twice)
-        due_ = after(now, Timing::periodic_repair);
 }
 
 MonoTime Pair::next_deadline(const Timing& timing) const {

@@ -1,6 +1,6 @@
-// One reader and one writer that match. During a settling window the writer may not reach the
-// reader yet. At the window's end a probe shows what the writer still holds, and the rest becomes
-// a doubt. Pure; tests/service/pair_test.cpp is its table.
+// One reader and one writer that match. During their window the writer may not have discovered the
+// reader yet. At the window's end a probe shows what the writer still holds, and the reader may
+// lack the rest. Pure; tests/service/pair_test.cpp is its table.
 //
 //     either appears or returns
 //                 |
@@ -21,22 +21,14 @@ struct WriterEvidence {
     MonoTime heard{MonoTime::min()};  // when the writer's process was last heard
     // The history that the writer announced last. Nothing: the daemon has not matched it.
     std::optional<SequenceRange> held{};
-    SequenceNumber received{};    // by the daemon, and not delayed on the way to the store
-    SequenceNumber unreceived{};  // the last announced sample, if the daemon lacks it. Else 0
+    SequenceNumber received{};  // by the daemon, and not delayed on the way to the store
     SequenceNumber last_unregister{};
-    bool has_uncommitted{false};  // samples that the daemon has received still lack arrival numbers
-    bool is_unheard{false};       // see has_all_samples()
+    bool is_unheard{false};                   // see has_all_samples()
     MonoTime first_written{MonoTime::max()};  // see SourceWriter
     MonoTime last_stamped{MonoTime::min()};   // likewise
-    // The writer was found with or after the reader, with samples that it had written behind a
-    // failed link.
-    bool has_backlog{false};
-    // The writer's program has restarted without its database, after the reader had appeared.
-    bool has_restarted_empty{false};
     // Writer and reader know each other's participant, and both have answered every probe.
     bool is_responsive{false};
     bool is_reader_unreachable{false};
-    bool relies_on_service{false};  // the client headers announce that only with their first wait
     MonoTime missed{MonoTime::min()};  // when either last left a probe unanswered
     // When the two have discovered each other at the latest, by how long the daemon took for each.
     MonoTime discovered_by{MonoTime::min()};
@@ -63,17 +55,10 @@ struct Window {
     Arrival after{0};              // the reader needs no earlier sample of the writer
     SequenceNumber written{};      // the writer had got this far before `since`
     bool may_drop{false};          // the writer may drop samples that the reader needs
-    bool competes{false};          // its history may follow other writers' newer values
     bool is_outage{false};         // the two were matched, and the reader was unreachable
     bool is_writer_new{false};     // the reader was there first
     bool is_trusted{false};        // the reader is taken to have what the writer holds
     bool is_between_hosts{false};  // packets can be lost, so the evidence can mislead
-    bool is_checked_twice{false};  // the history may come only with a periodic message
-    // The writer is new and does not wait for readers, so its first samples may come as a history.
-    bool writes_early{false};
-    bool interrupts_discovery{false};  // with `is_outage`: the two may not have been matched yet
-
-    [[nodiscard]] bool may_reorder() const { return competes || writes_early; }
 };
 
 // max(): the window does not end before the reader answers again.
@@ -96,9 +81,7 @@ class Pair {
         VendorId vendor{};
         bool serves_history{true};  // it sends this reader what it holds
         bool answers_probes{true};
-        bool autodisposes{false};     // the reader disposes its instances at any end of the writer
-        bool crosses_link{false};     // the reader is on neither this machine nor the writer's
-        bool is_reader_local{false};  // so a writer that the daemon cannot hear does not reach it
+        bool autodisposes{false};  // the reader disposes its instances at any end of the writer
     };
 
     Traits traits;  // discovery may change them
@@ -124,17 +107,14 @@ class Pair {
     [[nodiscard]] SequenceRange held() const { return held_; }  // by the last answer
     [[nodiscard]] MonoTime asked() const { return asked_; }
     [[nodiscard]] bool has_ended() const { return has_ended_; }
-    // False: the writer has ended, or is as silent for the reader as it is for the daemon.
-    [[nodiscard]] bool may_reach_reader() const { return !has_ended_ && !has_competed_in_silence_; }
-    // Whether the silent writer's process was heard again, and the writer has not answered since.
-    // The reader may have got later samples in that moment.
-    [[nodiscard]] bool has_returned_unanswered(MonoTime last_heard) const {
-        return has_returned_ || (answer_ == Answer::none && has_outlived_probe(last_heard));
-    }
     // The writer ended in its window, and is only assumed to have sent the reader its history.
     [[nodiscard]] bool is_assumed() const { return is_assumed_ && traits.serves_history; }
     // Whether a window has settled, so that the reader has the writer's own history.
     [[nodiscard]] bool has_served() const { return has_window_ && phase_ == Phase::settled; }
+    // Whether the writer's history may still be on its way to the reader.
+    [[nodiscard]] bool is_delivering() const {
+        return phase_ != Phase::settled && answer_ != Answer::none && !held_.empty();
+    }
     // Whether the pair can still add a doubt without a new window.
     [[nodiscard]] bool is_active() const {
         return phase_ != Phase::settled || due_ != MonoTime::max();
@@ -146,12 +126,8 @@ class Pair {
 
   private:
     [[nodiscard]] bool has_outlived_probe(MonoTime heard) const;
-    void add_early_writes();
-    void add_risks(const WriterEvidence& known);
-    void on_silence(const WriterEvidence& known, Reordering& order);
     void conclude(const WriterEvidence& known, MonoTime now, Doubts& doubts);
     void add_dropped(SequenceRange held, Doubts& doubts);
-    void add_competitor(bool has_written, Reordering& order) const;
 
     Window window_;
     Phase phase_{Phase::settled};
@@ -165,9 +141,7 @@ class Pair {
     bool has_window_{false};
     bool has_ended_{false};
     bool is_asked_again_{false};
-    bool has_returned_{false};  // before `asked_`; see has_returned_unanswered()
     bool is_assumed_{false};
-    bool has_competed_in_silence_{false};  // see on_silence()
 };
 
 }  // namespace durability::service

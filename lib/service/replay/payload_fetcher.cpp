@@ -5,7 +5,6 @@
 #include "service/peers/peer_services.hpp"
 #include "service/replay/replay_sample.hpp"
 #include "service/replay/shared_position.hpp"
-#include "service/replay/writer_history.hpp"
 #include "service/rules/static_transforms.hpp"
 #include "service/rules/topic_kind.hpp"
 
@@ -57,8 +56,7 @@ Timestamp timestamp_for(const store::ReadSample& sample,
 bool is_about_to_send(const LateReader& reader) {
     using State = LateReader::State;
     // A mere order check sends only newest values, which may come last.
-    const bool only_repeats = reader.request.is_resend_only &&
-                              reader.settling.doubts().lacks.empty() &&
+    const bool only_repeats = reader.request.is_resend_only && reader.join.doubts().lacks.empty() &&
                               !reader.has_request(RequestProgress::Phase::open);
     if (reader.state == State::waiting)
         return !reader.types_may_differ && reader.reason.empty() && !only_repeats;
@@ -121,22 +119,12 @@ bool is_disposed_value(const store::ReadSample& sample,
     return !disposer.is_foreign && !disposer.is_withheld;
 }
 
-// Whether the sample is a repeat, and an older value of the daemon's may have preceded it.
-bool is_correction(const store::ListedSample& sample, const LateReader& reader) {
-    const std::uint64_t series = reader.rule.series_of(sample.instance, sample.id.writer);
-    return reader.decision.repeats.contains(sample.arrival) &&
-           (reader.settling.round_doubts().order.may_have_sent(series) ||
-            reader.settling.doubts().order.may_have_sent(series));
-}
-
-// A correction is sent at any risk, and a coherent set is sent whole.
-bool may_overwrite(const store::ReadSample& sample,
-                   std::uint64_t instance,
-                   const LateReader& reader,
-                   const std::vector<OrderedValue>& missed) {
-    return std::ranges::any_of(missed, [&](const OrderedValue& value) {
-        return !sample.meta.coherent_set && !is_correction(listed_of(sample, instance), reader) &&
-               reader.rule.outdates(value, reader.round.value_of(listed_of(sample, 0)));
+// A coherent set is sent whole.
+bool precedes_new_gap(const store::ReadSample& sample,
+                      const LateReader& reader,
+                      const std::vector<OrderedValue>& gaps) {
+    return !sample.meta.coherent_set && std::ranges::any_of(gaps, [&](const OrderedValue& gap) {
+        return reader.rule.outdates(gap, reader.round.value_of(listed_of(sample, 0)));
     });
 }
 
@@ -173,13 +161,8 @@ unsigned timestamp_variant(const LateReader& reader, const participant::Particip
 }
 
 // Whether the reader may have had the sample, from the daemon or from its writer.
-bool may_be_repeat(const store::ReadSample& sample,
-                   const LateReader& reader,
-                   const ServedGroup& group) {
-    const Guid& source = sample.meta.id.writer;
-    const WriterState& writer = reader.round.writer(source);
-    return sample.arrival > writer.heard_after ||
-           (writer.is_heard && may_keep_history(group, source)) ||
+bool may_be_repeat(const store::ReadSample& sample, const LateReader& reader) {
+    return reader.round.writer(sample.meta.id.writer).is_heard ||
            reader.decision.repeats.contains(sample.arrival);
 }
 
@@ -298,7 +281,7 @@ std::vector<PayloadFetcher::Receiver> PayloadFetcher::receivers_of(const Deliver
         for (const DeliveryTable::Match& match : deliveries_.of_reader(guid)) {
             Delivery& other = *deliveries_.find(match.key);
             if (other.readers().at(guid).wants_history())
-                receivers.push_back({&other.settling(guid), &one});
+                receivers.push_back({&other.join(guid), &one});
         }
     }
     return receivers;
@@ -323,7 +306,8 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
     std::size_t hidden = 0;
     const ServedGroup& group = delivery->group();
     const std::vector<Receiver> told = receivers_of(*delivery, reader);
-    const std::vector<OrderedValue> missed = delivery->newly_missed(reader, now);
+    const std::vector<OrderedValue> gaps = delivery->new_gaps(reader, now);
+    bool is_vetoed = false;
     ArrivalSet skipped;
     if (std::ranges::any_of(read.samples, &store::ReadSample::is_unreadable))
         delivery->on_unreadable(request.reader);
@@ -344,13 +328,14 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
         if (is_hidden) sample.meta.lifecycle = Lifecycle::dispose;
         const SampleForm form{sample.meta.key && facts_.sends_key_hashes(sample.meta.id.writer),
                               to_fastdds_3,
-                              drops_repeats && may_be_repeat(sample, reader, group),
+                              drops_repeats && may_be_repeat(sample, reader),
                               reader.is_daemon()};
         rtps::ReplaySample& replay =
             samples.emplace_back(to_replay(sample, read.bytes, group, reader.data.vendor, form));
         replay.source_timestamp = vary_timestamp(timestamp_for(sample, reader, group), variant);
-        if (may_overwrite(sample, replay.instance, reader, missed) ||
-            is_outdated_repeat(listed_of(sample, replay.instance), reader, *delivery)) {
+        const bool has_gap = precedes_new_gap(sample, reader, gaps);
+        is_vetoed = is_vetoed || has_gap;
+        if (has_gap || is_outdated_repeat(listed_of(sample, replay.instance), reader, *delivery)) {
             skipped.add(ArrivalRange{sample.arrival, sample.arrival});
             replay.available = false;
         }
@@ -360,7 +345,7 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
                            screen({*delivery, reader, told}, sample, replay);
         if (!replay.available) ++superseded;
     }
-    if (!skipped.empty()) delivery->on_skipped(request.reader, skipped);
+    if (!skipped.empty()) delivery->on_skipped(request.reader, skipped, is_vetoed);
     delivery->group().replayed += samples.size() - superseded - hidden;
     participant_.provide_payloads(request.writer, request.reader, std::move(samples), now);
     delivery->on_read(request.reader, superseded, now);
@@ -381,11 +366,11 @@ bool PayloadFetcher::screen(const Target& to, const Stored& sample, Outgoing& re
     if (listed.instance == 0 || listed.lifecycle == Lifecycle::unregister) return true;
     // A sibling may match other writers than the reader for which the sample was judged.
     const bool is_shared = reader.shares_position() && delivery.readers().size() > 1;
-    for (const auto& [settling, receiver] : told)
-        settling->on_sent(reader,
-                          listed,
-                          is_outdated || is_shared,
-                          reception_of(sample.arrival, reader, *receiver, group));
+    for (const auto& [join, receiver] : told)
+        join->on_sent(reader,
+                      listed,
+                      is_outdated || is_shared,
+                      reception_of(sample.arrival, reader, *receiver, group));
     return true;
 }
 
@@ -393,7 +378,7 @@ bool PayloadFetcher::screen_frames(const Target& to, const Stored& sample, Outgo
     const LateReader& reader = to.reader;
     const ServedGroup& group = to.delivery.group();
     const Guid& source = sample.meta.id.writer;
-    const ByteView crossed = reader.settling.frames().crossed_by(source);
+    const ByteView crossed = reader.join.frames().crossed_by(source);
     const Buffer joined =
         crossed.empty() ? Buffer{} : wire::with_frames_of(sample.payload, crossed);
     const ByteView message = crossed.empty() ? ByteView(sample.payload) : ByteView(joined);
@@ -401,13 +386,10 @@ bool PayloadFetcher::screen_frames(const Target& to, const Stored& sample, Outgo
     const std::map<std::string, Guid> newer = facts_.newer_frames(group, source, frames, reader);
     std::set<std::string> outdated =
         facts_.looping_frames(group, source, wire::parent_frames(message), reader);
-    const SentFrames& sent = reader.settling.frames();
-    // A repeat repairs what the daemon itself may have overwritten. It also corrects the order
-    // among live publishers, except under crash cover or where timestamps and arrivals disagree.
-    const bool only_repairs = group.policy.is_cover() && !sent.empty();
+    const SentFrames& sent = reader.join.frames();
+    // A repeat restores only the frames that the daemon has sent.
     const auto is_left_alone = [&](const std::string& frame) {
-        if (!reader.decision.repeats.contains(sample.arrival) || sent.contains(frame)) return false;
-        return only_repairs || facts_.is_disputed(group, source, frame, reader);
+        return reader.decision.repeats.contains(sample.arrival) && !sent.contains(frame);
     };
     for (const std::string& frame : frames) {
         if (outdated.contains(frame) || newer.contains(frame) || is_left_alone(frame)) {
@@ -415,7 +397,7 @@ bool PayloadFetcher::screen_frames(const Target& to, const Stored& sample, Outgo
             continue;
         }
         for (const Receiver& receiver : to.told)
-            receiver.settling->on_frame_sent(frame, source);
+            receiver.join->on_frame_sent(frame, source);
     }
     if (outdated.empty() && crossed.empty()) return true;
     auto rest = std::make_shared<std::vector<Buffer>>(1, without_frames(message, outdated));
@@ -444,7 +426,7 @@ void PayloadFetcher::on_live(const LiveSample& live, MonoTime now) {
     if (goes_by_frames(*live.group)) {
         for (Delivery* delivery : deliveries_.of_group(*live.group)) {
             for (const auto& [guid, reader] : delivery->readers())
-                delivery->settling(guid).on_live_frames(live);
+                delivery->join(guid).on_live_frames(live);
         }
     }
     for (Delivery* delivery : deliveries_.active_of(live.group->meta.key.topic)) {
@@ -473,13 +455,6 @@ void PayloadFetcher::supersede(Delivery& delivery,
     const std::size_t superseded =
         participant_.replay(delivery.key().writer)->supersede(reader, series, is_older, now);
     delivery.on_live(reader, live, superseded);
-    if (superseded == 0) return;
-    // A value that has been unacknowledged for this long is lost, or has arrived before the live
-    // one.
-    const auto status = facts_.replay_writer(delivery.group()).status(reader);
-    if (!status || now <= after(status->last_sent, Timing::round_trip)) return;
-    for (const DeliveryTable::Match& match : deliveries_.of_reader(reader))
-        deliveries_.find(match.key)->settling(reader).on_withdrawn(series);
 }
 
 // A message in the window cannot be rewritten, so it is dropped and sent again without the frame.

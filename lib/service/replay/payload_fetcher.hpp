@@ -47,7 +47,7 @@ class PayloadFetcher {
     using Stored = store::ReadSample;
     using Outgoing = rtps::ReplaySample;
     struct Receiver {
-        Settling* settling;
+        Join* join;
         const LateReader* reader;  // in the group that sends
     };
     struct Target {

@@ -50,10 +50,9 @@ Reachability::Step Reachability::step(
         peer.last_lost_probe = std::exchange(peer.last_probe, now);
         peer.heard_before = *heard;
         if (peer.unanswered > probes_before_outage) peer.last_unreachable = now;
-        if (peer.unanswered == probes_before_outage + 1)
+        const bool is_remote = hosts_.contains(participant);
+        if (peer.unanswered == 1 + (is_remote ? probes_before_short_outage : probes_before_outage))
             result.outages.emplace_back(participant, *heard);
-        if (peer.unanswered == probes_before_short_outage + 1)
-            result.short_outages.emplace_back(participant, *heard);
         result.probes.push_back(participant);
         due_.set(
             participant,
@@ -104,11 +103,6 @@ MonoTime Reachability::last_unreachable(const std::string& host) const {
         if (its_host == host) last = std::max(last, find(participant).last_unreachable);
     }
     return last;
-}
-
-MonoTime Reachability::left(const std::string& host) const {
-    const auto absence = absences_.find(host);
-    return absence == absences_.end() ? MonoTime::min() : absence->second.first;
 }
 
 MonoTime Reachability::returned(const std::string& host) const {

@@ -44,10 +44,8 @@ class Reachability {
     struct Step {
         std::vector<GuidPrefix> probes;
         std::vector<Answer> answers;
-        // The participants that have just become unreachable, and when they were last heard.
+        // The participants whose silence has just become an outage, and when they were last heard.
         std::vector<std::pair<GuidPrefix, MonoTime>> outages;
-        // Likewise those whose silence has just become a short outage.
-        std::vector<std::pair<GuidPrefix, MonoTime>> short_outages;
     };
     // `last_heard` returns nothing for a participant that is gone.
     [[nodiscard]] Step step(
@@ -69,8 +67,6 @@ class Reachability {
 
     // Whether the host was silent from `from` to `to`, and long enough for its leases to expire.
     [[nodiscard]] bool was_cut_off(const std::string& host, MonoTime from, MonoTime to) const;
-    // When the host was last heard before its leases expired. min(): they never did.
-    [[nodiscard]] MonoTime left(const std::string& host) const;
     // When the host was last heard again after its leases had expired. min(): they never did.
     [[nodiscard]] MonoTime returned(const std::string& host) const;
 

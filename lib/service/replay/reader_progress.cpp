@@ -37,19 +37,17 @@ void ReaderProgress::restore(const store::Record& record, bool is_new_participan
         } else {
             processes_[{given->replay_writer, given->process}].restored = std::move(given->numbers);
         }
-    } else if (auto stored = decode_covered(record.key, record.value)) {
+    } else if (auto stored = decode_progress(record.key, record.value)) {
         lost_.emplace(stored->process, now);
-        for (auto& [reader, covered] : stored->readers)
-            covered.has_left_in_earlier_run = !covered.is_there();
         processes_[{stored->replay_writer, stored->process}].readers = std::move(stored->readers);
     } else if (auto had = decode_acknowledged(record.key, record.value)) {
         // The record has outlived its process's progress.
         const auto process = processes_.find({had->replay_writer, had->process});
         if (process == processes_.end()) return context_.erase(record.kind, record.key);
         process->second.acknowledged = record.value;
-        for (auto& [reader, covered] : process->second.readers) {
-            covered.acknowledged = std::move(had->readers[reader].acknowledged);
-            covered.autodisposing = std::move(had->readers[reader].autodisposing);
+        for (auto& [reader, progress] : process->second.readers) {
+            progress.acknowledged = std::move(had->readers[reader].acknowledged);
+            progress.autodisposing = std::move(had->readers[reader].autodisposing);
         }
     } else if (store::has_type(record, store::RecordType::format1_progress)) {
         context_.erase(record.kind, record.key);
@@ -86,7 +84,7 @@ std::vector<ProcessNumbers> ReaderProgress::take_numbers(EntityId writer) {
 
 // --- readers
 
-const Covered* ReaderProgress::find(const DeliveryKey& key, const Guid& reader) const {
+const Progress* ReaderProgress::find(const DeliveryKey& key, const Guid& reader) const {
     const auto process = processes_.find(key);
     if (process == processes_.end()) return nullptr;
     const auto found = process->second.readers.find(reader);
@@ -96,20 +94,22 @@ const Covered* ReaderProgress::find(const DeliveryKey& key, const Guid& reader) 
 void ReaderProgress::add_missing_for_all(EntityId writer, std::span<const ArrivalRange> ranges) {
     const ArrivalSet arrivals(std::vector(ranges.begin(), ranges.end()));
     for (auto& [key, process] : of_writer(processes_, writer)) {
-        for (auto& [reader, covered] : process.readers)
-            covered.add_undelivered(arrivals);
+        for (auto& [reader, progress] : process.readers)
+            progress.add_undelivered(arrivals);
         if (!process.readers.empty()) save(key);
     }
 }
 
 void ReaderProgress::note_unreached(EntityId writer,
-                                    const Covered::Unconfirmed& samples,
+                                    Arrival after,
                                     const std::function<bool(const DeliveryKey&)>& is_absent) {
     for (auto& [key, process] : of_writer(processes_, writer)) {
         if (!is_absent(key)) continue;
         bool has_changed = false;
-        for (auto& [reader, covered] : process.readers) {
-            if (covered.is_there()) has_changed = covered.note_doubts(samples) || has_changed;
+        for (auto& [reader, progress] : process.readers) {
+            if (!progress.is_there() || progress.join.lacks_after <= after) continue;
+            progress.join.lacks_after = after;
+            has_changed = true;
         }
         if (has_changed) save(key);
     }
@@ -129,7 +129,7 @@ void ReaderProgress::save(const DeliveryKey& key, std::uint64_t ticket) {
                       process.acknowledged);
     context_.commands.emplace_back(store::SaveRecord{ticket,
                                                      store::RecordKind::readers,
-                                                     covered_key(key.writer, key.process),
+                                                     progress_key(key.writer, key.process),
                                                      encode(key.process, process.readers),
                                                      false});
 }
@@ -144,11 +144,11 @@ void ReaderProgress::save_numbers(const DeliveryKey& key, const rtps::ReplayNumb
 void ReaderProgress::note_open_tail(const DeliveryKey& key, const ArrivalSet& arrivals) {
     ArrivalSet& tails = processes_[key].open_tails;
     tails.add(arrivals);
-    tails.fill_last_holes(Covered::most_missing);
+    tails.fill_last_holes(Progress::most_missing);
 }
 
 void ReaderProgress::erase(const DeliveryKey& key) {
-    context_.erase(store::RecordKind::readers, covered_key(key.writer, key.process));
+    context_.erase(store::RecordKind::readers, progress_key(key.writer, key.process));
     context_.erase(store::RecordKind::readers, numbers_key(key.writer, key.process));
     context_.erase(store::RecordKind::readers, acknowledged_key(key.writer, key.process));
     processes_.erase(processes_.find(key));
@@ -160,8 +160,8 @@ void ReaderProgress::on_participant_lost(const GuidPrefix& process,
                                          const GuidPrefix& participant,
                                          MonoTime last_heard) {
     for (const EntityId writer : writers_of(process)) {
-        for (auto& [reader, covered] : processes_.at({writer, process}).readers) {
-            if (reader.prefix == participant) covered.go(arrivals_.at(last_heard));
+        for (auto& [reader, progress] : processes_.at({writer, process}).readers) {
+            if (reader.prefix == participant) progress.go(arrivals_.at(last_heard));
         }
         save({writer, process});
     }
@@ -214,26 +214,9 @@ void ReaderProgress::forget_numbers(EntityId writer) {
     }
 }
 
-void ReaderProgress::forget_doubts(EntityId writer, const std::set<Guid>& sources) {
-    const auto is_gone = [&](const auto& doubt) { return sources.contains(doubt.first); };
-    for (auto& [key, process] : of_writer(processes_, writer)) {
-        std::size_t forgotten = 0;
-        for (auto& [reader, covered] : process.readers)
-            forgotten += std::erase_if(covered.unconfirmed, is_gone);
-        if (forgotten != 0) save(key);
-    }
-}
-
 bool ReaderProgress::has_readers(EntityId writer) const {
     return std::ranges::any_of(of_writer(processes_, writer),
                                [](const auto& entry) { return !entry.second.readers.empty(); });
-}
-
-bool ReaderProgress::has_cut_off_writers(EntityId writer) const {
-    const auto has_any = [](const auto& reader) { return !reader.second.cut_off_writers.empty(); };
-    return std::ranges::any_of(of_writer(processes_, writer), [&](const auto& entry) {
-        return std::ranges::any_of(entry.second.readers, has_any);
-    });
 }
 
 void ReaderProgress::forget_writer(EntityId writer) {

@@ -50,15 +50,15 @@ class ReaderProgress {
     [[nodiscard]] ArrivalRange backlog() const { return arrivals_.backlog(); }
 
     // Null: nothing is known of the reader.
-    [[nodiscard]] const Covered* find(const DeliveryKey& key, const Guid& reader) const;
+    [[nodiscard]] const Progress* find(const DeliveryKey& key, const Guid& reader) const;
     // The reader's progress, which is created if need be. save() stores a change.
-    [[nodiscard]] Covered& of(const DeliveryKey& key, const Guid& reader) {
+    [[nodiscard]] Progress& of(const DeliveryKey& key, const Guid& reader) {
         return processes_[key].readers[reader];
     }
     // The processes that pass the test were present in the last run, and are still not found. The
-    // next run must not take them for having these samples.
+    // next run must not take them for having the arrivals after that one.
     void note_unreached(EntityId writer,
-                        const Covered::Unconfirmed& samples,
+                        Arrival after,
                         const std::function<bool(const DeliveryKey&)>& is_absent);
     // No reader of the replay writer has these samples, whenever it was present.
     void add_missing_for_all(EntityId writer, std::span<const ArrivalRange> ranges);
@@ -84,17 +84,12 @@ class ReaderProgress {
 
     void copy_writer(EntityId from, EntityId to);
     void forget_numbers(EntityId writer);
-    // For ended sources without samples. A later group would take a source that a record names for
-    // a writer that has vanished unheard.
-    void forget_doubts(EntityId writer, const std::set<Guid>& sources);
     [[nodiscard]] bool has_readers(EntityId writer) const;
-    // Whether a reader is away that may have values of writers that were cut off with it.
-    [[nodiscard]] bool has_cut_off_writers(EntityId writer) const;
     void forget_writer(EntityId writer);
 
   private:
     struct Process {
-        std::map<Guid, Covered> readers;
+        std::map<Guid, Progress> readers;
         Buffer acknowledged;                          // as it was saved
         std::optional<rtps::ReplayNumbers> restored;  // until take_numbers()
         ArrivalSet open_tails;

@@ -48,6 +48,7 @@ Replay::Replay(Context& context,
       launches_(launches),
       cover_(cover),
       peers_(peers),
+      writer_ends_(publishers.sources()),
       host_polls_(ingest),
       awaited_(participant),
       progress_(context),
@@ -59,7 +60,7 @@ Replay::Replay(Context& context,
               peers,
               ended,
               reachability_,
-              lost_writers_,
+              writer_ends_,
               progress_}),
       writers_(context, participant, graph, progress_),
       deliveries_(context, progress_, facts_),
@@ -130,20 +131,11 @@ void Replay::carry_out(Delivery& delivery, DeliveryAction& action, Now now) {
 
 // --- writers
 
-// Since when the writer has existed unheard. max(): it is new, or on this machine.
-MonoTime Replay::unheard_since(const SourceWriter& writer, Now now) const {
-    if (!writer.is_found_late(now.wall)) return MonoTime::max();
-    // The outage may have begun before the writer's creation.
-    const std::string& host = writer.location.host;
-    const MonoTime created = now.mono - (now.wall - to_wall_time(writer.data.created));
-    return reachability_.was_cut_off(host, created, created) ? reachability_.left(host) : created;
-}
-
 void Replay::on_writer_found(const Guid& writer, Now now) {
     const ServedGroup* const group = context_.groups.of_writer(writer);
     if (group == nullptr) return;
     const SourceWriter& source = group->writers.at(writer);
-    lost_writers_.on_found(source, unheard_since(source, now), now.mono);
+    writer_ends_.on_found(source);
     // Fast DDS matches its own endpoints more leniently than the standard does.
     if (source.data.vendor == vendor::eprosima && source.ingest_reader == EntityId{})
         match_all(group->meta.key.topic, nullptr, now);
@@ -165,7 +157,7 @@ void Replay::on_writer_answered(const Guid& writer, SequenceRange held, Now now)
 void Replay::on_writer_ended(const EndedWriter& ended, Now now) {
     probe_readers(*ended.group, now);
     if (context_.groups.of_writer(ended.writer) == nullptr)
-        lost_writers_.on_removed(ended, now.mono);
+        writer_ends_.on_removed(ended, now.mono);
     // Until the lease of a crashed writer ends, each probe reports the crash again.
     const bool is_news = reported_crashes_.insert(ended.writer).second;
     const auto is_gone = [this](const Guid& writer) {
@@ -214,8 +206,8 @@ void Replay::offer_copies() {
         for (Delivery* delivery : deliveries_.of_group(*group)) {
             for (const auto& [guid, reader] : delivery->readers()) {
                 if (facts_.may_lack(reader, copied))
-                    delivery->settling(guid).on_copied(copied.source,
-                                                       progress_.arrival_at(copied.since));
+                    delivery->join(guid).add_lack(
+                        copied.source, progress_.arrival_at(copied.since), resend_after_copy);
             }
             deliveries_.wake(*delivery);
         }
@@ -253,7 +245,7 @@ void Replay::on_delivery_report(const discovery::EndpointData& writer, SequenceN
             reader.data.disable_positive_acks || !reader.asks_for_history() ||
             (may_evict && !reader.rule.drops_older()))
             continue;
-        delivery->settling(guid).on_receipt(
+        delivery->join(guid).on_receipt(
             group->writers.at(writer.guid).source,
             {report.from,
              report.until,
@@ -268,10 +260,6 @@ void Replay::on_delivery_report(const discovery::EndpointData& writer, SequenceN
 void Replay::on_committed(const store::Committed& committed, Now now) {
     progress_.note_arrivals(committed.last_arrival, now.mono);
     for (const store::Committed::Mark& mark : committed.marks) {
-        if (const ServedGroup* const group = context_.groups.find(mark.group);
-            group != nullptr && group->origin == ServedGroup::Origin::store &&
-            now.mono <= after(group->opened, Timing::unreachable))
-            note_unreached(*group, now.mono);
         if (written_.insert_or_assign(mark.group, true).second)
             next_probe_.set(mark.group, now.mono);
     }
@@ -309,27 +297,17 @@ void Replay::probe_readers(const ServedGroup& group, Now now) {
 }
 
 void Replay::note_unreached(const ServedGroup& group, MonoTime now) {
-    if (group.policy.is_cover()) return;
-    const Arrival opened = progress_.arrival_at(group.opened);
-    Covered::Unconfirmed samples{{Guid{}, opened}};
-    // A reader that is not unreachable yet can lack only the samples of new writers.
-    if (now <= after(group.opened, Timing::unreachable)) {
-        samples.clear();
-        for (const auto& [guid, writer] : group.writers) {
-            if (writer.appeared != MonoTime::min() && writer.has_written)
-                samples.emplace(writer.source, opened);
-        }
-    }
-    progress_.note_unreached(group.replay.guid.entity, samples, [this](const DeliveryKey& key) {
-        return deliveries_.find(key) == nullptr;
-    });
+    if (group.policy.is_cover() || now <= after(group.opened, Timing::unreachable)) return;
+    progress_.note_unreached(
+        group.replay.guid.entity,
+        progress_.arrival_at(group.opened),
+        [this](const DeliveryKey& key) { return deliveries_.find(key) == nullptr; });
 }
 
 void Replay::note_silent_writers(const ServedGroup& group, MonoTime now) {
     for (const auto& [guid, writer] : group.writers) {
         const std::optional<WriterSilence> silence = facts_.recent_silence(writer, now);
         if (!silence) continue;
-        lost_writers_.on_outage(writer, silence->since, silence->until);
         for (Delivery* delivery : deliveries_.of_group(group)) {
             if (delivery->on_writer_silence(writer, *silence, now)) deliveries_.wake(*delivery);
         }
@@ -361,20 +339,13 @@ void Replay::tick_probes(Now now) {
     for (const Reachability::Answer& answer : step.answers) {
         for (const auto& [reader, key] : deliveries_.of_participant(answer.participant)) {
             Delivery& delivery = *deliveries_.find(key);
-            const auto outage =
-                decider_for(delivery.group(), delivery.readers().at(reader)).outage(answer);
+            const auto outage = outage_of(delivery.group(), delivery.readers().at(reader), answer);
             if (delivery.on_reader_answered(reader, outage, now.mono)) deliveries_.wake(delivery);
-        }
-    }
-    for (const auto& [participant, since] : step.short_outages) {
-        for (const auto& [reader, key] : deliveries_.of_participant(participant)) {
-            deliveries_.find(key)->settling(reader).on_probes_missed(since);
-            deliveries_.wake(*deliveries_.find(key));
         }
     }
     for (const auto& [participant, since] : step.outages) {
         for (const auto& [reader, key] : deliveries_.of_participant(participant)) {
-            deliveries_.find(key)->settling(reader).on_reader_silent(since);
+            deliveries_.find(key)->join(reader).on_reader_silent(since);
             deliveries_.wake(*deliveries_.find(key));
         }
     }

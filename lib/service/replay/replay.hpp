@@ -4,7 +4,6 @@
 
 #include "service/peers/host_polls.hpp"
 #include "service/replay/awaited_traffic.hpp"
-#include "service/replay/lost_writers.hpp"
 #include "service/replay/payload_fetcher.hpp"
 #include "service/replay/replay_writers.hpp"
 #include "service/ros/publishers.hpp"
@@ -96,9 +95,6 @@ class Replay {
     void probe_readers(const ServedGroup& group, Now now);
     // The group has new samples, which the readers that are not found since the start may lack.
     void note_unreached(const ServedGroup& group, MonoTime now);
-    // The lease of a remembered process has expired. Its readers may have had values from the
-    // writers that this run has not found either.
-    void note_cut_off_at_start(const GuidPrefix& process);
     // The group has new samples, from writers that may have been cut off a moment ago.
     void note_silent_writers(const ServedGroup& group, MonoTime now);
     void tick_probes(Now now);
@@ -116,7 +112,6 @@ class Replay {
     void hide_idle(Now now);
     // Disposes the group's replay writer, and goes on with one that nobody knows.
     void replace_writer(ServedGroup& group, Now now);
-    [[nodiscard]] MonoTime unheard_since(const SourceWriter& writer, Now now) const;
 
     // replay_readers.cpp
     // Store format 1 keeps progress and sequence numbers by participant. They move to the
@@ -130,7 +125,6 @@ class Replay {
     void note_overheard_values(const Guid& reader);
     void unmatch(const DeliveryTable::Match& match);
     void on_reader_lost(const discovery::ReaderLost& lost);
-    void note_late_acknowledgement(const participant::HistoryDelivered& delivered, MonoTime now);
     void on_acknowledgement(const participant::ParticipantEvent& event, Now now);
     void note_meeting(const participant::ParticipantEvent& event, MonoTime now);
     void on_participant_lost(const discovery::ParticipantLost& lost, Now now);
@@ -142,7 +136,7 @@ class Replay {
     const CoverJudge& cover_;
     PeerServices& peers_;
     Reachability reachability_;
-    LostWriters lost_writers_;
+    WriterEnds writer_ends_;
     HostPolls host_polls_;
     AwaitedTraffic awaited_;
     ReaderProgress progress_;

@@ -14,6 +14,7 @@ void Replay::open(ServedGroup& group, Now now) {
     if (is_hidden) writers_.retract(group.meta.key);
     writers_.open(group, is_hidden);
     group.opened = now.mono;
+    writer_ends_.on_opened(group);
     if (!group.authors.empty()) {
         for (Delivery* delivery : deliveries_.wake_topic(group.meta.key.topic))
             delivery->on_group_opened(group, now.mono);
@@ -44,16 +45,17 @@ void Replay::withdraw(ServedGroup& group, Now now) {
         fetcher_.cancel(one.key.writer, one.reader);
         deliveries_.remove(one);
     }
+    if (context_.groups.of_topic(group.meta.key.topic).size() == 1)
+        writer_ends_.forget_topic(group.meta.key.topic);
     writers_.withdraw(group.replay.guid.entity, std::move(unfinished), now.mono);
 }
 
 bool Replay::guards_readers(const ServedGroup& group, MonoTime now) const {
     const EntityId writer = group.replay.guid.entity;
-    if (progress_.has_cut_off_writers(writer)) return true;
     // A last sample may still follow its writer's goodbye.
     const bool may_miss =
         group.unpublished_since && now < after(*group.unpublished_since, Timing::unreachable);
-    return (may_miss || !group.missed.all().empty()) && progress_.has_readers(writer) &&
+    return (may_miss || !group.gaps.all().empty()) && progress_.has_readers(writer) &&
            context_.groups.of_topic(group.meta.key.topic).size() > 1;
 }
 
@@ -95,7 +97,7 @@ void Replay::inherit_from_other_groups(LateReader& late, MonoTime now) {
     for (const DeliveryTable::Match& one : deliveries_.of_reader(late.data.guid)) {
         const LateReader& known = deliveries_.find(one.key)->readers().at(late.data.guid);
         if (!known.wants_history()) continue;
-        late.settling = known.settling;
+        late.join = known.join;
         if (known.host_poll == LateReader::HostPoll::none)
             late.link_settles = std::max(late.link_settles, known.link_settles);
         late.was_cut_off = late.was_cut_off || (known.was_cut_off && now < known.link_settles);
@@ -107,7 +109,7 @@ void Replay::note_overheard_values(const Guid& reader) {
     for (const DeliveryTable::Match& one : deliveries_.of_reader(reader)) {
         Delivery& delivery = *deliveries_.find(one.key);
         if (delivery.readers().at(reader).wants_history())
-            delivery.settling(reader).on_values_overheard();
+            delivery.join(reader).on_values_overheard();
     }
 }
 
@@ -144,7 +146,7 @@ void Replay::match(const discovery::EndpointData& reader, const ServedGroup* ope
         traits.reliable = reader.qos.reliability == ReliabilityKind::reliable;
         traits.shares_position = late.shares_position();
         traits.only_nacks = reader.disable_positive_acks;
-        const Covered* const known = progress_.find(key, reader.guid);
+        const Progress* const known = progress_.find(key, reader.guid);
         traits.has_stored_position =
             discovery::stores_position(reader) && (known == nullptr || !known->is_begun);
         participant_.match_reader(key.writer, reader, traits);
@@ -177,19 +179,6 @@ void Replay::on_reader_lost(const discovery::ReaderLost& lost) {
     }
 }
 
-void Replay::note_cut_off_at_start(const GuidPrefix& process) {
-    if (progress_.writers_of(process).empty()) return;
-    for (const auto& [key, group] : context_.groups.all()) {
-        Covered::Unconfirmed sources;
-        for (const Guid& source : group->returning)
-            sources.emplace(source, store::max_arrival);
-        if (sources.empty() || group->policy.is_cover()) continue;
-        progress_.note_unreached(group->replay.guid.entity, sources, [&](const DeliveryKey& one) {
-            return one.process == process;
-        });
-    }
-}
-
 void Replay::on_participant_lost(const discovery::ParticipantLost& lost, Now now) {
     const bool has_expired = lost.reason == discovery::LossReason::lease_expired;
     reachability_.on_lost(lost.prefix, has_expired ? std::optional(lost.heard) : std::nullopt);
@@ -212,7 +201,6 @@ void Replay::on_participant_lost(const discovery::ParticipantLost& lost, Now now
     if (is_last) participant_.lose_process(lost.process);
     for (const DeliveryTable::Match& one : matches)
         deliveries_.find(one.key)->on_lease_expired(one.reader, lost.heard);
-    if (matches.empty()) note_cut_off_at_start(lost.process);
     progress_.on_participant_lost(lost.process, lost.prefix, lost.heard);
     if (!is_last) return;
     if (progress_.writers_of(lost.process).empty())
@@ -259,20 +247,6 @@ void Replay::on_event(const participant::ParticipantEvent& event, Now now) {
     }
 }
 
-// Samples that needed no repair have arrived before the outage that has delayed their ACKNACK.
-void Replay::note_late_acknowledgement(const participant::HistoryDelivered& delivered,
-                                       MonoTime now) {
-    const auto status =
-        participant_.replay_writer(delivered.replay_writer)->status(delivered.reader);
-    if (!status || status->last_sent == MonoTime::min()) return;
-    if (now <= after(status->last_sent, Timing::unreachable)) return;
-    const MonoTime arrived = after(status->last_sent, Timing::round_trip);
-    for (const DeliveryTable::Match& one : deliveries_.of_reader(delivered.reader))
-        deliveries_.find(one.key)
-            ->settling(delivered.reader)
-            .on_late_acknowledgement(progress_.arrival_at(arrived));
-}
-
 void Replay::on_acknowledgement(const participant::ParticipantEvent& event, Now now) {
     if (const auto* known = std::get_if<discovery::LocalAcknowledged>(&event)) {
         Delivery* const delivery =
@@ -292,7 +266,6 @@ void Replay::on_acknowledgement(const participant::ParticipantEvent& event, Now 
     } else if (const auto* delivered = std::get_if<participant::HistoryDelivered>(&event)) {
         Delivery* const delivery = deliveries_.find(delivered->replay_writer, delivered->reader);
         if (delivery == nullptr) return;
-        note_late_acknowledgement(*delivered, now.mono);
         delivery->on_delivered(delivered->reader, now.mono);
         for (const auto& [reader, sibling] : delivery->readers())
             deliveries_.wake_reader(reader);

@@ -65,7 +65,7 @@ void Replay::hide_idle(Now now) {
                    cover_.may_be_served(group, withheld.first);
         };
         const auto is_busy = [&](const LateReader& reader) {
-            return reader.state != LateReader::State::done || !reader.settling.doubts().empty() ||
+            return reader.state != LateReader::State::done || !reader.join.doubts().empty() ||
                    std::ranges::any_of(reader.withheld, may_follow);
         };
         if (any_reader(deliveries_.of_group(group), is_busy)) {

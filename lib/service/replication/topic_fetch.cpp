@@ -190,7 +190,7 @@ void TopicFetch::end_filled_losses() {
             const bool is_stored =
                 loss.samples > 0 && stored_.contains(loss.writer, {loss.first, loss.last});
             if (!is_vouched && !is_stored) return false;
-            group->missed.forget(loss.writer);
+            group->gaps.forget(loss.writer);
             return true;
         });
     }

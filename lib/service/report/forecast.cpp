@@ -41,7 +41,7 @@ class ImaginaryReader {
         qos.history.kind = HistoryKind::keep_all;
         qos.type_information.clear();
         reader_.appeared = reader_.created = reader_.present_since = domain.now.mono;
-        reader_.rule = decider_for(group, reader_).ordering(group, reader_);
+        reader_.rule = ordering_for(group, reader_);
     }
 
     // Call once.
@@ -192,7 +192,7 @@ class ImaginaryReader {
                 return outcome_with(Availability::observed);
             case Verdict::covered:
             case Verdict::held:
-            case Verdict::missed:
+            case Verdict::vetoed:
                 break;
         }
         invariant(false, "a new reader has had no sample, and is offered only values");

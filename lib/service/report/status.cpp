@@ -36,7 +36,7 @@ constexpr std::string_view still_checking =
     "the daemon is still checking what the reader may have missed of live writers";
 
 bool is_being_checked(const LateReader& reader) {
-    return reader.state != LateReader::State::done || !reader.settling.is_settled();
+    return reader.state != LateReader::State::done || !reader.join.is_over();
 }
 
 // Why the daemon cannot vouch that a reader which is done has its history. Empty: it can.
@@ -46,12 +46,11 @@ std::string_view why_unconfirmed(const Replay& replay,
     const Decision& decision = reader.decision;
     if (is_being_checked(reader)) return still_checking;
     if (reader.lacks_unreadable) return "the daemon could not read a stored sample";
-    for (const Verdict skip : {Verdict::unrecorded, Verdict::missed}) {
-        if (decision.count(skip) > 0) return name(skip);
-    }
+    if (decision.count(Verdict::unrecorded) > 0) return name(Verdict::unrecorded);
+    if (delivery.is_vetoed(reader)) return name(Verdict::vetoed);
     if (decision.count(Verdict::live_writer) > 0)
         return "a live writer sends a part of the history itself, which the daemon cannot see";
-    if (!reader.settling.assumption().empty()) return reader.settling.assumption();
+    if (!reader.join.assumption().empty()) return reader.join.assumption();
     for (const Verdict skip : {Verdict::superseded, Verdict::foreign, Verdict::withheld}) {
         if (decision.count(skip) > 0) return name(skip);
     }

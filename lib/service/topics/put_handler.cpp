@@ -26,7 +26,7 @@ store::Record undelivered_record(const PendingPut& put) {
         store::RecordKind::readers, {letter_of(store::RecordType::undelivered)}, {}};
     ByteWriter(record.key).u64(put.id);
     ArrivalSet bounded(put.arrivals);
-    bounded.fill_last_holes(Covered::most_missing);
+    bounded.fill_last_holes(Progress::most_missing);
     ByteWriter out(record.value);
     out.u32(static_cast<std::uint32_t>(bounded.ranges().size()));
     for (const ArrivalRange& range : bounded.ranges()) {

@@ -145,14 +145,8 @@ void TopicManager::remove_unneeded(const store::EmptyGroups& empty, Now now) {
             continue;
         }
         const EntityId replay_writer = group->replay.guid.entity;
-        const std::set<Guid> authors = group->authors;
         remove_empty(key, ServeVerdict::serve, now);
-        // A vacated group's samples are in another group now, so the doubts about them remain.
-        if (is_vacated) {
-            replay_.writers().retract(writer_name(key), replay_writer, now.mono);
-        } else {
-            replay_.progress().forget_doubts(replay_writer, authors);
-        }
+        if (is_vacated) replay_.writers().retract(writer_name(key), replay_writer, now.mono);
     }
     if (!is_any_gone) return;
     std::vector<ServedGroup*> alone;

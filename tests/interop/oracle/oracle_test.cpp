@@ -77,7 +77,7 @@ TEST_CASE("oracle: stock readers end as the model says", "[oracle][cpu:200]") {
             continue;
         }
         const oracle::Findings findings = oracle::judge(scenario, played.outcome);
-        tally.add(scenario, findings);
+        tally.add(scenario, played.outcome, findings);
         INFO(oracle::trace(scenario, played.outcome, findings) << played.logs);
         CHECK(oracle::faults(findings).empty());
     }

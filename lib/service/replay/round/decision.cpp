@@ -12,12 +12,6 @@ ArrivalRange arrivals_of(const store::ListedSample& sample) {
     return {sample.arrival, sample.last_arrival()};
 }
 
-// A run names only the instance of its first sample.
-void add_series(const store::ListedSample& sample, const OrderingRule& rule, Decision& decision) {
-    decision.series.add(rule.series_of(sample.instance, sample.id.writer));
-    if (sample.run > 1) decision.series = SeriesFilter::any();
-}
-
 void add_to_send(const store::ListedSample& sample, const Round& round, Decision& decision) {
     ArrivalRange range = arrivals_of(sample);
     decision.owed.add(range);
@@ -35,19 +29,11 @@ void add_owed(const store::ListedSample& sample, const Round& round, Decision& d
     if (!round.input().reader.misses(sample) ||
         (share != nullptr && share->held.contains(sample.id.number)))
         ++decision.resent;
-    const WriterState& writer = round.writer(sample.id.writer);
-    if (round.follows_heard_value(sample)) decision.unordered_after = 0;
-    if (writer.ended_unseen) decision.unverified = sample.id.writer;
-    decision.late.note(sample, sample.arrival <= writer.restarted_after);
+    decision.late.note(sample, sample.arrival <= round.writer(sample.id.writer).restarted_after);
 }
 
 void add_repeat(const store::ListedSample& sample, const Round& round, Decision& decision) {
-    if (may_overwrite_unheard(sample, round) || may_overwrite_missed(sample, round))
-        decision.unverified = sample.id.writer;
-    for (const Guid& source : round.input().reader.doubts.order.competing) {
-        if (round.writer(source).may_crash_unheard && !round.writer(source).is_live)
-            decision.unverified = source;
-    }
+    decision.crossed_after = std::min(decision.crossed_after, sample.arrival - 1);
     add_to_send(sample, round, decision);
     decision.repeats.add(arrivals_of(sample));
     ++decision.resent;
@@ -68,28 +54,16 @@ void add_skipped(const store::ListedSample& sample,
                  const Round& round,
                  Decision& decision) {
     const RoundInput& input = round.input();
-    if (decision.has_history && !input.rule.drops_older() && round.may_follow_chosen(sample))
-        decision.unordered_after = std::min(decision.unordered_after, sample.arrival - 1);
     if (verdict == Verdict::withheld && input.share(sample.id.writer) == nullptr)
         decision.withheld.try_emplace(sample.id.writer, sample.arrival - 1);
-    if (verdict == Verdict::missed || verdict == Verdict::foreign) {
-        const Lack first{sample.arrival - 1, sample.id.number};
-        Lack& lack = decision.kept_back.try_emplace(sample.id.writer, first).first->second;
-        lack.through =
-            std::max(lack.through, SequenceNumber{sample.id.number.value + sample.run - 1});
-        lack.only.add(ArrivalRange{lack.after + 1, sample.last_arrival()});
-    }
+    if (verdict == Verdict::vetoed) decision.has_veto = true;
     if (verdict == Verdict::superseded) decision.superseded.add(arrivals_of(sample));
-    if (verdict == Verdict::deferred) {
-        add_deferred(sample, round, decision);
-    } else if (is_repeat_withheld(sample, round)) {
-        decision.unverified = sample.id.writer;
-    }
+    if (verdict == Verdict::deferred) add_deferred(sample, round, decision);
     if (verdict != Verdict::live_writer) return;
     const Guid& sender = *round.live_sender(sample);
     if (const WriterShare* share = input.share(sender); share != nullptr && share->is_sent) return;
     // An open tail is sent in its writer's place without another verdict.
-    if (may_overwrite_missed(sample, round)) return;
+    if (is_vetoed(sample, round)) return;
     decision.promised[sender].add(arrivals_of(sample));
     decision.promised_octets += sample.payload_size;
 }
@@ -106,18 +80,20 @@ void decide(std::span<const store::ListedSample> page, Round& round, Decision& d
         if (verdict == Verdict::owed) {
             add_owed(sample, round, decision);
             round.note_chosen(sample);
-        } else if (verdict != Verdict::deferred && needs_repeat(sample, round)) {
+        } else if (verdict == Verdict::deferred || input.gaps.has_unrecorded_writer ||
+                   !needs_repeat(sample, round)) {
+            add_skipped(sample, verdict, round, decision);
+        } else if (is_vetoed(sample, round)) {
+            verdict = Verdict::vetoed;
+            add_skipped(sample, verdict, round, decision);
+        } else {
             verdict = Verdict::owed;
             add_repeat(sample, round, decision);
-        } else {
-            add_skipped(sample, verdict, round, decision);
         }
-        const bool may_be_sent = verdict == Verdict::owed || verdict == Verdict::live_writer;
-        if (may_be_sent)
+        if (verdict == Verdict::owed || verdict == Verdict::live_writer)
             decision.largest_payload = std::max(decision.largest_payload, sample.payload_size);
-        if (may_be_sent || verdict == Verdict::deferred) add_series(sample, input.rule, decision);
         decision.last_judged = sample.last_arrival();
-        if (verdict == Verdict::owed || verdict == Verdict::missed || !input.is_resend_only)
+        if (verdict == Verdict::owed || verdict == Verdict::vetoed || !input.is_resend_only)
             decision.counts[static_cast<std::size_t>(verdict)] += sample.run;
     }
 }

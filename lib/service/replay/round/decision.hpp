@@ -8,17 +8,15 @@
 #include <array>
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <span>
 
 namespace durability::service {
 
 struct Decision {
     ArrivalSet owed;
-    ArrivalSet repeats;   // of `owed`, the newest values that are sent again
-    ArrivalSet last;      // of `owed`, what is sent after the rest; see Round::is_crossed()
-    ArrivalSet spans;     // `owed`, joined across the arrivals that are not in the group
-    SeriesFilter series;  // of `owed`, `promised` and `deferred`
+    ArrivalSet repeats;  // of `owed`, the newest values that are sent again
+    ArrivalSet last;     // of `owed`, what is sent after the rest; see Round::is_crossed()
+    ArrivalSet spans;    // `owed`, joined across the arrivals that are not in the group
     // By sender, what live writers are expected to send. The daemon sends it if one ends first.
     std::map<Guid, ArrivalSet> promised;
     ArrivalSet deferred;    // see Verdict
@@ -30,12 +28,11 @@ struct Decision {
     std::uint32_t largest_payload{0};  // of `owed` and `promised`
     // The arrival before the first withheld sample of each writer that does not serve the reader.
     std::map<Guid, Arrival> withheld;
-    std::map<Guid, Lack> kept_back;  // by source; see Settling::keep_back()
-    LateSamples late;                // of `owed`
+    LateSamples late;  // of `owed`
     // Only later arrivals can be newer than an owed sample and reach the reader before it.
-    Arrival unordered_after{store::max_arrival};
-    bool has_history{false};         // more than repeats is owed
-    std::optional<Guid> unverified;  // a source whose order against a missed sample is unknown
+    Arrival crossed_after{store::max_arrival};
+    bool has_history{false};  // more than repeats is owed
+    bool has_veto{false};     // in this round, unlike `counts`
 
     [[nodiscard]] std::uint64_t count(Verdict verdict) const {
         return counts.at(static_cast<std::size_t>(verdict));

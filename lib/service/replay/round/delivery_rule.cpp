@@ -8,32 +8,33 @@
 namespace durability::service {
 namespace {
 
-// Whether the reader may have a newer value than the sample that the store lacks.
-bool may_overwrite_unstored(const store::ListedSample& sample, const Round& round) {
-    const ReaderHistory& reader = round.input().reader;
-    const auto was_beside_reader = [&](const OrderedValue& value) {
-        return round.writer(value.id.writer).was_beside_reader;
+// The reader of a log keeps all values, so only a dispose can harm it.
+bool may_overwrite_evicted(const store::ListedSample& sample, const Round& round) {
+    const auto has_newest = [&](const Guid& source) {
+        return round.is_evicted(source, sample.instance) && !round.outdates_evicted(sample, source);
     };
-    // An unseen end is no proof of a newer value, so it does not stop the reader's first history.
-    // A stored value of a writer beside the reader is such a proof, and a known match comes close.
-    const bool is_new =
-        round.is_doubted(sample) ? reader.has_only_first_history : reader.misses(sample);
-    // The sample was left to its writer before the reader's outage or that writer's unseen end. Or
-    // the last run has delivered the history up to this deferred dispose.
-    const bool is_lone_dispose =
-        sample.lifecycle != Lifecycle::data && round.is_value(sample) && !round.has_chosen(sample);
-    const WriterState& writer = round.writer(sample.id.writer);
-    const bool was_left = writer.had_window || (reader.was_served_in_last_run &&
-                                                (writer.ended_unseen || is_lone_dispose));
-    const bool is_first_history = is_new && !was_left && sample.arrival <= reader.left_at &&
-                                  !round.input().gaps.was_matched && !writer.was_beside_reader &&
-                                  (round.input().gaps.unheard_after == 0 ||
-                                   !round.newest().has(sample.instance, was_beside_reader));
-    const bool is_older_copy =
-        writer.is_copy && !reader.misses(sample) && sample.source_timestamp.valid() &&
-        to_wall_time(sample.source_timestamp) + clock_tolerance < round.input().gaps.last_map;
-    return is_older_copy || may_overwrite_missed(sample, round) ||
-           (!is_first_history && may_overwrite_unheard(sample, round));
+    return (round.input().rule.kind != OrderingRule::Kind::log ||
+            sample.lifecycle != Lifecycle::data) &&
+           std::ranges::any_of(round.input().gaps.evictable, has_newest);
+}
+
+// A history may have values from before the gap, if its instance ends with one from after it.
+bool precedes_gap(const store::ListedSample& sample, const Round& round) {
+    const OrderingRule& rule = round.input().rule;
+    return std::ranges::any_of(round.input().gaps.values, [&](const OrderedValue& gap) {
+        const auto is_newer = [&](const OrderedValue& one) {
+            return rule.outdates(one, gap) && !round.writer(one.id.writer).has_other_type;
+        };
+        return rule.outdates(gap, round.value_of(sample)) &&
+               (rule.drops_older() || !round.newest().has(sample.instance, is_newer));
+    });
+}
+
+// The store purges a map that another one has replaced, and a present reader may still have it.
+bool precedes_purged_map(const store::ListedSample& sample, const Round& round) {
+    return round.writer(sample.id.writer).is_copy && !round.input().reader.misses(sample) &&
+           sample.source_timestamp.valid() &&
+           to_wall_time(sample.source_timestamp) + clock_tolerance < round.input().gaps.last_map;
 }
 
 }  // namespace
@@ -59,7 +60,7 @@ Verdict judge(const store::ListedSample& sample, const Round& round) {
     // later sample has replaced it.
     if (round.live_sender(sample) != nullptr) {
         if (round.is_understood(sample) || round.is_replaced(sample) ||
-            round.has_misread_dispose(sample) || may_overwrite_unstored(sample, round))
+            round.has_misread_dispose(sample) || is_vetoed(sample, round))
             return Verdict::live_writer;
         if (!round.follows_dropped_value(sample)) return Verdict::deferred;
     }
@@ -78,7 +79,7 @@ Verdict judge(const store::ListedSample& sample, const Round& round) {
     if (!input.rule.is_for_daemon && round.is_autodispose(sample) && round.is_replaced(sample))
         return Verdict::superseded;
     if (input.gaps.has_unrecorded_writer) return Verdict::unrecorded;
-    return may_overwrite_unstored(sample, round) ? Verdict::missed : Verdict::owed;
+    return is_vetoed(sample, round) ? Verdict::vetoed : Verdict::owed;
 }
 
 bool is_only_observed(const store::ListedSample& sample, const Round& round) {
@@ -90,40 +91,9 @@ bool is_only_observed(const store::ListedSample& sample, const Round& round) {
            });
 }
 
-bool may_overwrite_missed(const store::ListedSample& sample, const Round& round) {
-    const auto has_newest = [&](const Guid& source) {
-        return round.is_evicted(source, sample.instance) && !round.outdates_evicted(sample, source);
-    };
-    // The reader of a log keeps all values, so only a dispose can harm it.
-    const OrderingRule& rule = round.input().rule;
-    const bool overwrites =
-        rule.kind != OrderingRule::Kind::log || sample.lifecycle != Lifecycle::data;
-    if (overwrites && std::ranges::any_of(round.input().gaps.evictable, has_newest)) return true;
-    // A history may have values from before the gap, if its instance ends with one from after it.
-    return std::ranges::any_of(round.input().gaps.missed, [&](const OrderedValue& missed) {
-        const auto is_newer = [&](const OrderedValue& one) {
-            return rule.outdates(one, missed) && !round.writer(one.id.writer).has_other_type;
-        };
-        return rule.outdates(missed, round.value_of(sample)) &&
-               (rule.drops_older() || !round.newest().has(sample.instance, is_newer));
-    });
-}
-
-bool may_overwrite_unheard(const store::ListedSample& sample, const Round& round) {
-    const Arrival unheard_after = round.input().gaps.unheard_after;
-    // Among parts, only the sample's own writer can have replaced it.
-    if (round.input().rule.is_per_writer)
-        return unheard_after != 0 && round.writer(sample.id.writer).ended_unseen;
-    // A sample that has moved between groups has a new arrival number.
-    const auto is_later = [&](Arrival arrival, const WriteOrder& order) {
-        return arrival > unheard_after &&
-               (!order.overtaken.contains(order.written) ||
-                to_wall_time(order.written) > round.input().gaps.unheard_until);
-    };
-    return unheard_after != 0 && !is_later(sample.arrival, round.value_of(sample).order) &&
-           !round.newest().has(sample.instance, [&](const OrderedValue& value) {
-               return is_later(value.order.received, value.order);
-           });
+bool is_vetoed(const store::ListedSample& sample, const Round& round) {
+    return precedes_gap(sample, round) || may_overwrite_evicted(sample, round) ||
+           precedes_purged_map(sample, round);
 }
 
 std::string_view name(Verdict verdict) {

@@ -22,7 +22,7 @@ enum class Verdict : std::uint8_t {
     withheld,     // crash cover does not serve the writer's samples
     unrecorded,   // a writer that is not recorded may give the reader a newer value
     observed,     // the sample is of an observed group, and outdates no kept value
-    missed,       // the reader may have a newer sample that the daemon could not get
+    vetoed,       // the reader may have a newer value that the store lacks; see veto.hpp
 };
 inline constexpr std::size_t verdict_count = 12;
 [[nodiscard]] std::string_view name(Verdict verdict);
@@ -34,10 +34,7 @@ inline constexpr std::size_t verdict_count = 12;
 
 // Whether nobody asked to keep the sample, and it outdates no kept value.
 [[nodiscard]] bool is_only_observed(const store::ListedSample& sample, const Round& round);
-// Whether the newest value of the sample's instance may be one that the store has missed or
-// evicted.
-[[nodiscard]] bool may_overwrite_missed(const store::ListedSample& sample, const Round& round);
-// Whether a writer that ended unseen may have written the instance last.
-[[nodiscard]] bool may_overwrite_unheard(const store::ListedSample& sample, const Round& round);
+// Whether the reader may have a newer value of the sample's instance that the store lacks.
+[[nodiscard]] bool is_vetoed(const store::ListedSample& sample, const Round& round);
 
 }  // namespace durability::service

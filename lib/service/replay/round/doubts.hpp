@@ -1,11 +1,10 @@
-// What the daemon cannot rule out about one reader, because it does not see what writers send to
-// that reader. Settling windows and the daemon's own samples add doubts; a round resolves them.
+// What a join has still to settle, because the daemon does not see what writers send to the reader:
+// the samples that the reader may lack, and the values that may have crossed. A round settles them.
 // Pure.
 #pragma once
 
 #include "base/invariant.hpp"
 #include "service/core/arrival_set.hpp"
-#include "service/core/series_filter.hpp"
 #include "service/replay/round/ordering.hpp"
 #include "store/api/commands.hpp"
 
@@ -22,14 +21,6 @@ struct Lack {
     SequenceNumber through{max_sequence_number};
     SequenceRange held{};        // the writer still had these when it had discovered the reader
     bool may_have_holes{false};  // `held`, if the topic has a key; see HeldSamples
-    // Not empty: only these arrivals. Unlike `through`, they outlast a restart of the numbers.
-    ArrivalSet only{};
-
-    [[nodiscard]] ArrivalSet arrivals() const {
-        ArrivalSet all = only;
-        if (all.empty()) all.add(ArrivalRange{after + 1, store::max_arrival - 1});
-        return all;
-    }
 };
 
 // The samples of one source that the reader has acknowledged to the writer, as that reports.
@@ -47,58 +38,34 @@ struct Receipt {
     }
 };
 
-// Why the newest value of an instance may not have reached the reader last.
+// What may have reached the reader after the newest value of its instance.
 struct Reordering {
     // Further instances are covered by `unknown_after`, which costs duplicates instead of memory.
     static constexpr std::size_t most_sent = 4'096;
 
     // The last value that the daemon sent, by OrderingRule::series_of().
     std::unordered_map<std::uint64_t, store::ListedSample> sent{};
+    Arrival first_sent{store::max_arrival};  // no earlier arrival is newer than one of `sent`
+    // Set: `sent` is in order unless the topic's ServedGroups::samples_taken() differs from this.
+    std::optional<std::uint64_t> samples_taken{};
+    // The `unknown_after` that stands for `sent` after a restart of the daemon.
+    Arrival summary{store::max_arrival};
+    // The daemon does not know what it has sent, and that may have followed any later arrival.
+    Arrival unknown_after{store::max_arrival};
     // The reader may have buffered some of `sent`, which were for a sibling, and deliver them after
     // the later values of other groups.
     bool has_overheard{false};
-    // The series of `sent` whose entry has probably not come last: a newer value was sent too, or
-    // a live one has replaced it long after its last transmission.
-    std::set<std::uint64_t> unlikely{};
-    // Set by a late ACKNACK: the reader had the values of `sent` before any later sample arrived.
-    Arrival sent_through{store::max_arrival};
-    // Sources whose own history may have arrived after the newer values of others.
-    std::set<Guid> competing{};
-    // Those of `competing` that the store has recorded from their first sample; see
-    // Window::writes_early.
-    std::set<Guid> early_writers{};
-    // By source: its values after this arrival may have been followed by an older one.
-    std::map<Guid, Arrival> overtaken{};
-    // With `overtaken`: the series in which the daemon has sent values shortly before.
-    std::set<std::uint64_t> replayed{};
-    // The daemon has sent disposes that may have followed the values of `overtaken`.
-    bool has_false_disposes{false};
+    // The sources whose own history may have followed newer values from the daemon.
+    std::set<Guid> histories{};
+    // On tf_static: the sources with a frame that an older one may have followed.
+    std::set<Guid> overtaken{};
     bool may_be_rejected{false};  // any value from the daemon; see FormerOwners
-    Arrival unknown_after{store::max_arrival};
-    Arrival unknown_through{store::max_arrival};  // see Covered::unordered_through
-    SeriesFilter series{};  // those of `sent`, and of the values that `unknown_after` stands for
-    // The `unknown_after` that stands for `sent` and `overtaken` after a restart of the daemon.
-    Arrival summary{store::max_arrival};
-    Arrival first_sent{store::max_arrival};
-    // Set: `sent` is in order unless the topic's ServedGroups::samples_taken() differs from this.
-    std::optional<std::uint64_t> samples_taken{};
 
-    void add_overtaken(const Guid& source, Arrival after = 0) {
-        Arrival& known = overtaken.try_emplace(source, after).first->second;
-        known = std::min(known, after);
-    }
-    [[nodiscard]] bool is_overtaken(const store::ListedSample& sample) const {
-        const auto found = overtaken.find(sample.id.writer);
-        return found != overtaken.end() && sample.arrival > found->second;
-    }
     [[nodiscard]] bool follows_replay() const {
         return !sent.empty() || unknown_after != store::max_arrival;
     }
-    [[nodiscard]] bool may_have_sent(std::uint64_t one) const {
-        return sent.contains(one) || replayed.contains(one) || unknown_after != store::max_arrival;
-    }
     [[nodiscard]] bool is_only_sent() const {
-        return competing.empty() && overtaken.empty() && !may_be_rejected &&
+        return histories.empty() && overtaken.empty() && !may_be_rejected &&
                unknown_after == store::max_arrival;
     }
     [[nodiscard]] bool is_ruled_out(std::uint64_t taken) const {
@@ -117,17 +84,11 @@ struct Doubts {
         invariant(lack.after != store::max_arrival && !why.empty(),
                   "a doubt has samples and a reason");
         Lack& known = lacks.try_emplace(source, lack).first->second;
-        ArrivalSet only;
-        if (!known.only.empty() || !lack.only.empty()) {
-            only = known.arrivals();
-            only.add(lack.arrivals());
-        }
         known = {std::min(known.after, lack.after),
                  std::max(known.through, lack.through),
                  {std::max(known.held.first, lack.held.first),
                   known.held.empty() ? known.held.last : lack.held.last},
-                 known.may_have_holes || lack.may_have_holes,
-                 std::move(only)};
+                 known.may_have_holes || lack.may_have_holes};
         reason = why;
     }
 };
@@ -141,8 +102,6 @@ inline constexpr std::string_view resend_after_outage =
     "the reader was unreachable, and the writer has ended";
 inline constexpr std::string_view resend_after_drop_in_outage =
     "the reader was unreachable, and the writer keeps only its last samples";
-inline constexpr std::string_view resend_after_return =
-    "a writer that might have had a newer value has answered again";
 inline constexpr std::string_view resend_after_restart =
     "the daemon restarted before live writers were certain to have reached the reader";
 inline constexpr std::string_view resend_beside_writer =

@@ -11,7 +11,6 @@ Round::Round(RoundInput input, NewestValues known)
     : input_(std::move(input)), newest_(std::move(known)), held_(input_.sparse_writers) {
     for (const SampleId& id : input_.gaps.unstored)
         newest_.note_unstored(id);
-    has_heard_rivals_ = input_.has_heard_rivals();
     has_live_history_ =
         input_.writers.size() > 1 && std::ranges::any_of(input_.shares, [](const auto& one) {
             return !one.second.history.empty();
@@ -33,9 +32,8 @@ void Round::survey(std::span<const store::ListedSample> page, bool is_own) {
     const bool drops_older = input_.rule.drops_older();
     // A history's reader gets older values too, so values are compared only for these reasons.
     const bool compares = drops_older || input_.may_have_crossed_values() ||
-                          input_.repeats_at_once || !input_.reader.doubts.empty() ||
-                          input_.gaps.has_lost_values() || input_.gaps.unheard_after != 0 ||
-                          input_.has_contested_disposes() || has_heard_rivals_ ||
+                          input_.ends_with_newest || !input_.reader.doubts.empty() ||
+                          input_.gaps.has_lost_values() || input_.has_contested_disposes() ||
                           input_.has_misread_writer();
     for (const store::ListedSample& sample : page) {
         count_stored(sample, is_own);
@@ -46,7 +44,6 @@ void Round::survey(std::span<const store::ListedSample> page, bool is_own) {
         note_numbering(sample);
         if (writer(source).autodisposes_after.value != 0 && sample.lifecycle == Lifecycle::data)
             autodisposed_values_[{source, sample.instance}] = sample.arrival;
-        if (is_map_of_silent(sample)) note_silent_map(sample);
         if (!is_value(sample)) continue;
         if (drops_older && is_own && !may_precede_replay(sample)) {
             if (writer(source).is_end_noticed_late) note_replayed(sample);
@@ -81,7 +78,6 @@ void Round::count_stored(const store::ListedSample& sample, bool is_own) {
     const bool has_moved = input_.moved.contains(source);
     if (has_moved && !is_own)
         other_copies_[{source, sample.id.number, sample.source_timestamp}] = sample.arrival;
-    note_known(source);
     if (precedes_restart(sample)) return;
     if (const auto held = held_.find(source); (is_own || has_moved) && held != held_.end())
         held->second.note(sample.instance, sample.id.number);
@@ -100,38 +96,16 @@ void Round::count_stored(const store::ListedSample& sample, bool is_own) {
 // replayed in arrival order, where it corrects the older values before it.
 bool Round::may_precede_replay(const store::ListedSample& sample) const {
     const WriterState& state = writer(sample.id.writer);
-    if (!input_.reader.misses(sample) || is_doubted(sample) || state.is_withheld ||
-        state.was_beside_reader)
-        return true;
+    if (!input_.reader.misses(sample) || is_doubted(sample) || state.is_withheld) return true;
     if (live_sender(sample) != nullptr) return is_understood(sample);
-    // A writer drops an unregistered instance only when all its readers have acknowledged that.
-    const WriterShare* const share = input_.share(sample.id.writer);
-    // A writer without a history sends what any other reader has not acknowledged.
-    if (share != nullptr &&
-        (share->history.contains(sample.id.number) ||
-         (share->history.empty() && !input_.is_requested &&
-          sample.id.number == share->held.last)) &&
-        sample.lifecycle == Lifecycle::data)
-        return true;
     // A live writer's history may also hold a value that the store has discarded.
-    return input_.rule.is_one_map || sample.arrival > state.heard_after || has_live_history_;
-}
-
-void Round::note_silent_map(const store::ListedSample& sample) {
-    OrderedValue map = value_of(sample);
-    map.is_live = true;
-    silent_maps_.note(sample.instance, map);
-}
-
-void Round::note_known(const Guid& source) {
-    if (input_.reader.doubts.order.early_writers.contains(source)) known_early_.insert(source);
+    return input_.rule.is_one_map || input_.reader.may_have_any || state.is_heard ||
+           has_live_history_;
 }
 
 void Round::note_overwritten(const std::map<Guid, store::ReplacedInstances>& sources) {
-    for (const auto& [source, instances] : sources) {
+    for (const auto& [source, instances] : sources)
         overwritten_[source].add(instances);
-        note_known(source);
-    }
 }
 
 void Round::note_numbering(const store::ListedSample& sample) {
@@ -142,7 +116,7 @@ void Round::note_numbering(const store::ListedSample& sample) {
 
 void Round::note_chosen(const store::ListedSample& sample) {
     note_numbering(sample);
-    if ((input_.ends_with_repeats() || input_.gaps.unheard_after != 0) && is_value(sample))
+    if (input_.ends_with_newest && is_value(sample))
         chosen_[input_.rule.series_of(sample.instance, sample.id.writer)] = value_of(sample);
     // Under KEEP_LAST, a single writer's samples are stored in the order in which it wrote them.
     const bool is_ordered = input_.writers.size() < 2 && input_.gaps.evicts;
@@ -158,12 +132,8 @@ void Round::note_replayed(const store::ListedSample& sample) {
 
 bool Round::follows_chosen(const store::ListedSample& sample) const {
     const auto last = chosen_.find(input_.rule.series_of(sample.instance, sample.id.writer));
-    return input_.ends_with_repeats() && last != chosen_.end() &&
+    return last != chosen_.end() &&
            newest_.needs_repeat(input_.rule, sample.instance, value_of(sample), last->second);
-}
-
-bool Round::has_chosen(const store::ListedSample& sample) const {
-    return chosen_.contains(input_.rule.series_of(sample.instance, sample.id.writer));
 }
 
 bool Round::is_crossed(const store::ListedSample& sample) const {
@@ -176,10 +146,6 @@ bool Round::is_crossed(const store::ListedSample& sample) const {
                newest_.needs_repeat(input_.rule, sample.instance, own, last->second.second) &&
                !newest_.outdates(input_.rule, sample.instance, own, store::max_arrival);
     });
-}
-
-bool Round::may_follow_chosen(const store::ListedSample& sample) const {
-    return !input_.ends_with_repeats() || has_chosen(sample);
 }
 
 // --- events
@@ -280,7 +246,6 @@ bool Round::is_doubted(const store::ListedSample& sample) const {
     const Lack& lack = found->second;
     const auto receipt = reader.receipts.find(sample.id.writer);
     if (sample.arrival <= lack.after ||
-        (!lack.only.empty() && !lack.only.contains(sample.arrival)) ||
         (receipt != reader.receipts.end() && receipt->second.covers(sample)))
         return false;
     if (precedes_restart(sample)) return true;
@@ -303,12 +268,10 @@ bool Round::may_be_evicted(const Guid& source, std::uint64_t instance) const {
     const bool is_overwritten =
         overwritten_.contains(source) && overwritten_.at(source).may_contain(instance);
     const WriterShare* const share = input_.share(source);
-    if (share == nullptr) return is_overwritten || !known_early_.contains(source);
+    if (share == nullptr) return true;
     const std::int64_t stored = stored_of_held_.contains(source) ? stored_of_held_.at(source) : 0;
     // The reader may have the value from before the writer dropped it, or restarted without it.
-    const WriterState& state = writer(source);
-    const bool has_restarted =
-        state.restarted_after != 0 && state.restarted_after >= state.heard_after;
+    const bool has_restarted = writer(source).restarted_after != 0;
     return is_overwritten && (share->held.empty() || has_restarted ||
                               stored <= share->held.last.value - share->held.first.value);
 }
@@ -336,13 +299,6 @@ bool Round::outdates_evicted(const store::ListedSample& sample, const Guid& sour
                to_wall_time(one.order.written) > written;
     };
     return is_later(value_of(sample)) || newest_.has(sample.instance, is_later);
-}
-
-bool Round::has_rejected_newer(const store::ListedSample& sample, const Guid& source) const {
-    const auto named = overwritten_.find(source);
-    if (named == overwritten_.end() || !writer(source).orders_by_source) return false;
-    const WallTime written = named->second.written(sample.instance);
-    return written != WallTime::max() && written > to_wall_time(sample.source_timestamp);
 }
 
 // --- the order of values
@@ -406,25 +362,6 @@ bool Round::is_map_of_silent(const store::ListedSample& sample) const {
     if (!input_.rule.is_one_map) return false;
     const WriterState& state = writer(sample.id.writer);
     return state.is_heard && !state.is_live && !state.has_ended && !state.is_foreign;
-}
-
-bool Round::has_newer_silent_map(const store::ListedSample& sample) const {
-    OrderedValue map = value_of(sample);
-    map.is_live = map.is_live || is_map_of_silent(sample);
-    return silent_maps_.outdates(input_.rule, sample.instance, map, store::max_arrival);
-}
-
-bool Round::follows_heard_value(const store::ListedSample& sample) const {
-    if (!has_heard_rivals_) return false;
-    const OrderedValue value = value_of(sample);
-    return newest_.has(sample.instance, [&](const OrderedValue& other) {
-        const bool is_judged_later =
-            writer(other.id.writer).group == writer(sample.id.writer).group &&
-            other.order.received > std::max(sample.arrival, value.order.received);
-        return !is_judged_later &&
-               input_.heard_after(other.id.writer) < std::max(other.order.received, Arrival{1}) &&
-               input_.rule.outdates(other, value);
-    });
 }
 
 bool Round::is_outdated(const store::ListedSample& sample, bool comes_last) const {

@@ -59,17 +59,12 @@ class Round {
     [[nodiscard]] OrderedValue value_of(const store::ListedSample& sample) const;
     // Whether the sample can replace a value at this reader. An unregister replaces none.
     [[nodiscard]] bool is_value(const store::ListedSample& sample) const;
-    // With RoundInput::repeats_at_once: whether the sample must follow an older one of this round.
+    // With RoundInput::ends_with_newest: whether the sample must follow an older one of this round.
     [[nodiscard]] bool follows_chosen(const store::ListedSample& sample) const;
-    // With repeats or an unseen end: whether the round sends an earlier value of the sample's
-    // instance.
-    [[nodiscard]] bool has_chosen(const store::ListedSample& sample) const;
     // Whether the sample is the newest value of its instance, or its writer's unregister of that
     // value, and another writer's older value has arrived later.
     [[nodiscard]] bool is_crossed(const store::ListedSample& sample) const;
-    // Whether this round may send an older value of the sample's instance.
-    [[nodiscard]] bool may_follow_chosen(const store::ListedSample& sample) const;
-    // Whether a settling window has left in doubt that the reader got the sample.
+    // Whether the reader may lack the sample, although it was present; see Lack.
     [[nodiscard]] bool is_doubted(const store::ListedSample& sample) const;
     // Whether the sample's source has moved between groups, and the other group serves the sample.
     [[nodiscard]] bool is_second_copy(const store::ListedSample& sample) const;
@@ -97,10 +92,6 @@ class Round {
     // Whether the reader may have the map from a publisher that is silent, but has not ended. Such
     // a map does not become older at that reader.
     [[nodiscard]] bool is_map_of_silent(const store::ListedSample& sample) const;
-    [[nodiscard]] bool has_newer_silent_map(const store::ListedSample& sample) const;
-    // Whether the reader may have a newer value from another writer, which the search does not
-    // judge after the sample.
-    [[nodiscard]] bool follows_heard_value(const store::ListedSample& sample) const;
     // Whether the reader takes only the newest value, and may have a newer one when the sample
     // arrives. `comes_last`: the sample is sent after the rest of the round.
     [[nodiscard]] bool is_outdated(const store::ListedSample& sample,
@@ -112,10 +103,6 @@ class Round {
     // Whether the sample's instance has a value that is certainly newer than such an evicted one.
     [[nodiscard]] bool outdates_evicted(const store::ListedSample& sample,
                                         const Guid& source) const;
-    // Whether the source has written a newer value than the sample, which has lost by
-    // BY_SOURCE_TIMESTAMP to one that has expired since.
-    [[nodiscard]] bool has_rejected_newer(const store::ListedSample& sample,
-                                          const Guid& source) const;
 
   private:
     void count_stored(const store::ListedSample& sample, bool is_own);
@@ -123,8 +110,6 @@ class Round {
     void note_value(const store::ListedSample& sample);
     void note_replayed(const store::ListedSample& sample);
     void note_numbering(const store::ListedSample& sample);
-    void note_known(const Guid& source);
-    void note_silent_map(const store::ListedSample& sample);
     [[nodiscard]] WriterState& update(const Guid& source);
     [[nodiscard]] bool precedes_restart(const store::ListedSample& sample) const;
     [[nodiscard]] bool is_held(const store::ListedSample& sample, SequenceRange announced) const;
@@ -133,7 +118,6 @@ class Round {
 
     RoundInput input_;
     bool has_live_history_{false};  // one of several writers sends the reader a history
-    bool has_heard_rivals_{false};  // see RoundInput
 
     // From the survey.
     NewestValues newest_;
@@ -144,7 +128,6 @@ class Round {
     std::map<Guid, HeldSamples> held_;             // of RoundInput::sparse_writers
     std::map<Guid, std::int64_t> stored_of_held_;  // by source; see WriterShare::held
     std::map<Guid, store::ReplacedInstances> overwritten_;
-    std::set<Guid> known_early_;  // of Reordering::early_writers, those that the store knows
     // Of RoundInput::moved, the arrival of each sample in the other group.
     std::map<std::tuple<Guid, SequenceNumber, Timestamp>, Arrival> other_copies_;
     // By source and instance, the arrival of the last value that an autodispose follows.
@@ -152,7 +135,6 @@ class Round {
     // By source and instance, the last value of the writers whose operations the reader misreads.
     std::map<std::pair<Guid, std::uint64_t>, SequenceNumber> last_values_;
     NewestValues misread_disposes_;  // of those writers
-    NewestValues silent_maps_;       // see is_map_of_silent(); each counts as live
     // With RoundInput::may_have_crossed_values(): by instance, the last arrival and its value.
     std::map<std::uint64_t, std::pair<Arrival, OrderedValue>> last_arrived_;
 

@@ -30,28 +30,17 @@ ArrivalRange RoundInput::range() const {
         span = span_of(span, {last + 1, store::max_arrival});
     for (const auto& [source, lack] : reader.doubts.lacks)
         span = span_of(span, {lack.after + 1, store::max_arrival});
-    // The newest value, with which the round ends, may have arrived after the reader's match.
-    if (ends_with_repeats() && span.first <= span.last) span.last = store::max_arrival;
+    // The newest value, with which the round ends, can have any arrival.
+    if (ends_with_newest && span.first <= span.last)
+        span = {writers.size() > 1 ? 0 : span.first, store::max_arrival};
     const Reordering& order = reader.doubts.order;
     if (order.empty()) return span;
     return span_of(span, {order.is_only_sent() ? order.first_sent : 0, store::max_arrival});
 }
 
-Arrival RoundInput::heard_after(const Guid& source) const {
-    const WriterShare* const sent = share(source);
-    return sent != nullptr && !sent->history.empty() ? 0 : writer(source).heard_after;
-}
-
 bool RoundInput::may_have_crossed_values() const {
     return rule.kind == OrderingRule::Kind::log_to_newest && !rule.drops_older() &&
            !rule.is_per_writer && !rule.is_for_daemon && writers.size() > 1;
-}
-
-bool RoundInput::has_heard_rivals() const {
-    return !rule.drops_older() && !rule.is_per_writer && !rule.is_for_daemon &&
-           writers.size() > 1 && std::ranges::any_of(writers, [this](const auto& one) {
-               return heard_after(one.first) != store::max_arrival;
-           });
 }
 
 // A writer that sends the reader its whole history counts too, because it may end during the round.
@@ -67,14 +56,14 @@ bool RoundInput::has_misread_writer() const {
 }
 
 bool RoundInput::needs_survey() const {
-    if (ends_with_repeats() || may_have_crossed_values() || !reader.doubts.order.empty() ||
+    if (ends_with_newest || may_have_crossed_values() || !reader.doubts.order.empty() ||
         !sparse_writers.empty() || !moved.empty() || gaps.has_lost_values() ||
-        gaps.unheard_after != 0 || has_contested_disposes() || !reader.contested.empty() ||
-        reader.contestable_through != 0 || has_heard_rivals() || may_know_disposes)
+        has_contested_disposes() || !reader.contested.empty() || reader.contestable_through != 0 ||
+        may_know_disposes)
         return true;
     return has_misread_writer() ||
-           (rule.drops_older() &&
-            (writers.size() > 1 || reader.has_other_input || rule.is_one_map));
+           (rule.drops_older() && (writers.size() > 1 || reader.has_other_input ||
+                                   reader.may_have_any || rule.is_one_map));
 }
 
 bool RoundInput::judges_runs_alike(ArrivalRange span) const {

@@ -25,16 +25,11 @@ struct ReaderHistory {
     // By source: the samples after this arrival were withheld from the reader, and are served now.
     std::map<Guid, Arrival> released{};
     Doubts doubts{};  // which this round resolves
-    // The later arrivals are from the reader's absence, during or after which a writer has ended
-    // unseen.
-    Arrival left_at{store::max_arrival};
-    // The reader still waits for its first round, and has met no writer that has ended unseen.
-    bool has_only_first_history{false};
-    bool was_served_in_last_run{false};
     // The reader may have samples from their writers, another group or an earlier round.
     bool has_other_input{false};
+    bool may_have_any{false};            // stored sample, from another daemon or through a sibling
     std::map<Guid, Receipt> receipts{};  // by source
-    SourceNumbers held{};                // by its request or by Covered::left_to_writers
+    SourceNumbers held{};                // by its request or by Progress::left_to_writers
     // See ContestedValues: those of the last round, and up to which arrival to look for new ones.
     ArrivalSet contested{};
     Arrival contestable_through{0};
@@ -47,7 +42,6 @@ struct ReaderHistory {
 struct WriterState {
     GroupHandle group{0};
     WallTime group_written{};          // see ServedGroup::last_written
-    bool orders_by_source{false};      // the group's DESTINATION_ORDER
     bool is_live{false};               // false also for a writer that does not answer probes
     bool is_copy{false};               // the samples came from a router or another daemon
     bool is_foreign{false};            // the reader could not have discovered the writer
@@ -58,18 +52,9 @@ struct WriterState {
     bool is_observed{false};    // see rules/observed_groups.hpp
     bool has_successor{false};  // the writer's node has restarted, and has published again
     bool is_outlived{false};  // the reader has the map of a publisher that has outlived the writer
-    bool is_heard{false};     // writer and reader existed at the same time
+    bool is_heard{false};     // the reader may have samples from the writer itself
     // The daemon learned of the end only after the reader's start, so `is_heard` may be wrong.
     bool is_end_noticed_late{false};
-    // Set: the writer ended during an outage, and may have written unrecorded until this time.
-    std::optional<MonoTime> ended_unseen{};
-    bool had_window{false};         // with the reader, when that one was cut off
-    bool was_beside_reader{false};  // in that outage or downtime, the writer could reach the reader
-    // The writer is on a remote reader's host, and has sent no goodbye. Unless it is live, an
-    // outage that no probe has seen may have hidden its last sample.
-    bool may_crash_unheard{false};
-    // The reader may have the samples that arrived after this one from the writer itself.
-    Arrival heard_after{store::max_arrival};
     // The samples up to this arrival are from before the writer restarted its sequence numbers.
     Arrival restarted_after{0};
     // Without a key: the reader gets the value with this number as a write-dispose. 0: none.
@@ -78,14 +63,11 @@ struct WriterState {
     SequenceNumber autodisposes_after{0};
     // At the writer's end, the reader itself disposes the instances of the later arrivals.
     Arrival disposed_after{store::max_arrival};
-    bool has_ended{false};        // false for a writer that is only silent
-    bool has_earlier_end{false};  // an earlier run of the daemon has seen it end
-    bool had_end{false};  // in this run or an earlier one, even if the writer is back by now
-    std::size_t host{0};  // see HostClock
+    bool has_ended{false};                 // false for a writer that is only silent
+    std::size_t host{0};                   // see HostClock
     MonoTime last_heard{MonoTime::min()};  // min(): not in this run
     Arrival live_through{0};               // the last arrival at that time
     Overtaken overtaken{};
-    Guid endpoint{};  // see Publisher::endpoint
 
     [[nodiscard]] bool is_disposed_by_reader() const {
         return has_ended && disposed_after != store::max_arrival;
@@ -120,15 +102,8 @@ struct WriterShare {
 struct StoreGaps {
     // The last samples of live writers that are still on their way, too large, or purged.
     std::vector<SampleId> unstored{};
-    // Samples that no writer holds any more. Their instances are unknown; see MissedSamples.
-    std::vector<OrderedValue> missed{};
-    bool is_missed_beside_reader{false};  // one of them was written on a remote reader's own host
-    // A writer that ended unseen may have replaced the values up to this arrival. 0: none.
-    Arrival unheard_after{0};
-    WallTime unheard_until{};      // the same as a time, for the samples that have moved
-    bool is_behind_link{false};    // that writer was cut off together with the reader
-    bool concerns_sibling{false};  // a sibling that the round reaches may have that writer's values
-    bool was_matched{false};       // with the reader in the last run, or with an older sibling
+    // One for each gap. Their instances are unknown; see veto.hpp.
+    std::vector<OrderedValue> values{};
     bool has_unrecorded_writer{false};  // which matches the reader
     bool evicts{false};                 // a contract of the topic is KEEP_LAST
     // The writers of other groups that may have sent the reader values which the store has evicted.
@@ -136,7 +111,7 @@ struct StoreGaps {
     // On a kept map: the latest timestamp from a live writer in this run, whose map may be purged.
     WallTime last_map{WallTime::min()};
 
-    [[nodiscard]] bool has_lost_values() const { return !missed.empty() || !evictable.empty(); }
+    [[nodiscard]] bool has_lost_values() const { return !values.empty() || !evictable.empty(); }
 };
 
 struct RoundInput {
@@ -154,10 +129,10 @@ struct RoundInput {
     bool is_cover{false};            // so a source that is not in `writers` is withheld
     // The round only resolves doubts, so the verdicts of the reader's earlier round still count.
     bool is_resend_only{false};
-    // The round ends with the newest values. An outage could prevent a later repeat, and siblings
-    // would get it too.
-    bool repeats_at_once{false};
-    bool is_requested{false};  // see HistoryRequest
+    // The round sends a history, and then repeats the newest values that the reader has already.
+    bool ends_with_newest{false};
+    bool has_other_groups{false};  // which compete with the round's own
+    bool is_requested{false};      // see HistoryRequest
     // The reader is a member that has had samples of this keyed topic.
     bool may_know_disposes{false};
 
@@ -166,15 +141,9 @@ struct RoundInput {
     [[nodiscard]] const WriterShare* share(const Guid& source) const;
     // The arrivals that the round may send. Empty if `first` exceeds `last`.
     [[nodiscard]] ArrivalRange range() const;
-    // The reader may have the source's later arrivals from its writer, live or as a history.
-    [[nodiscard]] Arrival heard_after(const Guid& source) const;
-    // Whether a live writer's value may have to be repeated at the end of this round.
-    [[nodiscard]] bool ends_with_repeats() const { return repeats_at_once && !shares.empty(); }
     // Whether the reader gets a history in which two writers' values may have crossed on their way
     // to the daemon, and needs the newest value last.
     [[nodiscard]] bool may_have_crossed_values() const;
-    // Whether a history may follow another writer's newer values at the reader.
-    [[nodiscard]] bool has_heard_rivals() const;
     // Whether another writer's value can keep alive an instance that a writer's end disposes.
     [[nodiscard]] bool has_contested_disposes() const;
     // Whether the reader misreads the operations of a live writer.

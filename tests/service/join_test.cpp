@@ -21,7 +21,7 @@ struct Bench : test::ServiceContext {
     ServedGroup group;
     ReaderProgress progress{context};
     LateReader reader;
-    Settling& settling = reader.settling;
+    Join& settling = reader.join;
 
     Bench() {
         SourceTable(context, false).add_author(group, source_id);
