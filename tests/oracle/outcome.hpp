@@ -60,6 +60,7 @@ struct ReaderRecord {
     // By key: who sent the last dispose or unregister that a real reader showed. At depth 1 it can
     // hide the value before it.
     std::map<int, Sender> ended_by{};
+    bool is_called_complete{false};  // by the status at the end, for each group
 };
 
 using StoredGroups = std::vector<std::vector<Sample>>;

@@ -1,4 +1,5 @@
 // Judges what one reader received, and the state in which it ends.
+#include "oracle/contract.hpp"
 #include "oracle/judge.hpp"
 #include "oracle/reception.hpp"
 
@@ -8,16 +9,6 @@ namespace oracle {
 namespace {
 
 using namespace std::chrono_literals;
-
-// What the daemon has sent arrives within this time, unless packets are lost.
-constexpr Time delivery_time = 100ms;
-// A reader still takes a crashed writer for the owner for at most this time.
-constexpr Time owner_lease = 20s;
-// The daemon waits this long for a writer's answer to a probe.
-constexpr Time time_to_answer = 2s;
-// A Cyclone DDS lease may have begun some seconds before the crash.
-constexpr Time whole_lease = 10s;
-constexpr Time shortest_lease = 6s;
 
 // An autodispose lies between its value and the next operation.
 std::size_t rank(const Sample& sample) {
@@ -113,7 +104,7 @@ class ReaderJudge {
         if (is_forbidden(sample)) add(Flaw::forbidden, Cause::none, operation);
         if (revives(sample))
             add(Flaw::harm,
-                is_new_to_daemon(operation) ? Cause::ended_unheard : Cause::none,
+                is_new_to_daemon(operation) ? Cause::unheard_writer : Cause::none,
                 operation);
         had_.insert(rank(sample));
         // A writer's own sample of another type version says nothing about the daemon.
@@ -230,16 +221,6 @@ class ReaderJudge {
                std::ranges::none_of(record_.samples, is_of_other);
     }
 
-    // How long a round that begins at that time may wait for the answer of a crashed writer.
-    [[nodiscard]] Time wait_for_crashed(Time time) const {
-        const bool seems_alive =
-            std::ranges::any_of(model_.outcome.writers, [&](const WriterRecord& writer) {
-                return writer.has_crashed && writer.life.to <= time + delivery_time &&
-                       time < writer.life.to + owner_lease;
-            });
-        return seems_alive ? time_to_answer : Time{};
-    }
-
     // Without a rule, the daemon serves the topic from the start of its first kept writer.
     [[nodiscard]] Time served_from() const {
         const auto is_kept = [](const Writer& one) {
@@ -258,71 +239,12 @@ class ReaderJudge {
         // The readers of one Cyclone DDS process wait for each other.
         Time last_started = record_.started;
         for (const std::size_t sibling : model_.siblings_of(
-                 index_, operation, record_.started + wait_for_crashed(record_.started)))
+                 index_, operation, record_.started + wait_for_crashed(model_, record_.started)))
             last_started = std::max(last_started, model_.outcome.readers[sibling].started);
-        const Time first_round = last_started + wait_for_crashed(record_.started);
+        const Time first_round = last_started + wait_for_crashed(model_, record_.started);
         return !model_.is_in_view(reader_, {met, std::max(met + 1s, first_round)}) ||
                !model_.is_in_view(model_.writer_of(operation), {met, met + 1s}) ||
                model_.record_of_writer(operation).life.to < met + 1s;
-    }
-
-    // The operation is lost in an outage that is too short to see, and its writer exits before it
-    // need have discovered the reader. The daemon then has to serve in its place.
-    [[nodiscard]] bool ends_in_discovery_unheard(std::size_t operation) const {
-        const WriterRecord& writer = model_.record_of_writer(operation);
-        const Time written = model_.written(operation);
-        const auto hides = [&](const Period& down) {
-            return down.overlaps({written, written}) && down.to < down.from + 150ms;
-        };
-        return !writer.has_crashed &&
-               writer.life.to < std::max(record_.started, writer.life.from) + 4s &&
-               std::ranges::any_of(model_.outcome.link_down, hides);
-    }
-
-    // Whether nothing makes the daemon probe across the link during the outage, no lease expires,
-    // and no reader is discovered late afterwards.
-    [[nodiscard]] bool is_idle_outage(const Period& down) const {
-        const Time since = down.from - time_to_rediscover;
-        const auto shows_outage = [&](const Endpoint& endpoint, Time time) {
-            return since <= time && time <= (endpoint.is_remote ? down.from : down.to);
-        };
-        for (std::size_t one = 0; one < model_.scenario.operations.size(); ++one) {
-            if (shows_outage(model_.writer_of(one), model_.written(one))) return false;
-        }
-        for (std::size_t one = 0; one < model_.scenario.writers.size(); ++one) {
-            const Writer& writer = model_.scenario.writers[one];
-            const Period life = model_.outcome.writers[one].life;
-            if (shows_outage(writer, life.from) || shows_outage(writer, life.to)) return false;
-        }
-        const auto is_found_late = [&](const ReaderRecord& reader) {
-            return since <= reader.started && reader.started + 800ms < down.to;
-        };
-        return down.to < down.from + shortest_lease &&
-               std::ranges::none_of(model_.outcome.readers, is_found_late);
-    }
-
-    // The writer writes and crashes beside the reader in such an outage, which leaves no evidence.
-    [[nodiscard]] bool crashes_in_idle_outage(std::size_t operation) const {
-        const WriterRecord& writer = model_.record_of_writer(operation);
-        const auto hides = [&](const Period& down) {
-            return down.from <= model_.written(operation) && writer.life.to <= down.to &&
-                   is_idle_outage(down);
-        };
-        return writer.has_crashed && reader_.is_remote && model_.writer_of(operation).is_remote &&
-               std::ranges::any_of(model_.outcome.link_down, hides);
-    }
-
-    // The writer has forgotten the daemon in an outage that outlasts the daemon's lease. It then
-    // writes across the link, and ends before the daemon's next announcement.
-    [[nodiscard]] bool returns_only_to_reader(std::size_t operation) const {
-        constexpr Time period = 3s;
-        const auto hides = [&](const Period& down) {
-            const Period life = model_.record_of_writer(operation).life;
-            return down.from + daemon_lease < down.to && life.from < down.from &&
-                   down.to <= model_.written(operation) && life.to < down.to + period;
-        };
-        return !reader_.is_remote && model_.writer_of(operation).is_remote &&
-               std::ranges::any_of(model_.outcome.link_down, hides);
     }
 
     // The daemon's writer is weaker than every other.
@@ -468,131 +390,6 @@ class ReaderJudge {
 
     // --- The end
 
-    // Whether lost packets may have kept a writer from the daemon until it had sent the sample.
-    [[nodiscard]] bool may_be_delayed(const Sample& sample) const {
-        return model_.scenario.network == Network::lossy ||
-               std::ranges::any_of(model_.outcome.link_down, [&](const Period& down) {
-                   return down.overlaps({sample.at - 4s, sample.at});
-               });
-    }
-
-    // The daemon went down between a history and its repeat, and a sample of that downtime is lost.
-    // The reader may have it, so the repeat could do the same harm as its absence.
-    [[nodiscard]] bool is_repeat_interrupted(const Sample& older, std::size_t newer) const {
-        const auto loses_sample = [&](const Period& down) {
-            if (down.from < older.at - 2 * delivery_time ||
-                down.from > older.at + 2 * delivery_time + wait_for_crashed(older.at))
-                return false;
-            for (std::size_t lost = 0; lost < model_.scenario.operations.size(); ++lost) {
-                // The daemon does not learn when a lost sample was written.
-                const bool may_be_newer =
-                    lost > newer || (model_.may_seem_alive(lost, down.to) &&
-                                     notice_deadline(model_, lost) > down.from);
-                if (may_be_newer && model_.written(lost) < down.to + 1s &&
-                    model_.received(lost) == never && matches(model_.writer_of(lost), reader_))
-                    return true;
-            }
-            return false;
-        };
-        return takes_history() && std::ranges::any_of(model_.outcome.daemon_down, loses_sample);
-    }
-
-    // The end of an outage of the reader's link that has prevented the repeat behind that value.
-    [[nodiscard]] std::optional<Time> outage_before_repeat(const Sample& older) const {
-        const Period repair{
-            older.at - model_.scenario.link_delay,
-            older.at + delivery_time + 4 * model_.scenario.link_delay + wait_for_crashed(older.at)};
-        for (const Period& down : model_.outcome.link_down) {
-            if (reader_.is_remote && repair.overlaps({down.from, down.from})) return down.to;
-        }
-        return std::nullopt;
-    }
-
-    // The reader's link failed then, and a writer beside the reader may have written unheard.
-    [[nodiscard]] bool is_repeat_cut_off(const Sample& older, std::size_t newer) const {
-        const bool has_crossed = older.at < model_.received(newer) + delivery_time;
-        return (takes_history() || has_crossed) && outage_before_repeat(older) &&
-               may_have_missed_newer(newer);
-    }
-
-    // The end of a downtime that has prevented the repeat behind the daemon's older value.
-    [[nodiscard]] std::optional<Time> restart_before_repeat(const Sample& older) const {
-        const Time delay = model_.scenario.link_delay;
-        const Period repair{older.at - delay,
-                            older.at + 2 * delivery_time + 4 * delay + wait_for_crashed(older.at)};
-        for (const Period& down : model_.outcome.daemon_down) {
-            if (repair.overlaps({down.from, down.from})) return down.to;
-        }
-        return std::nullopt;
-    }
-
-    // The daemon returns from that downtime to a failed link, behind which a writer ends unheard.
-    [[nodiscard]] bool is_repeat_lost_behind_link(const Sample& older, std::size_t newer) const {
-        const std::optional<Time> restart = restart_before_repeat(older);
-        const auto hides = [&](const Period& down) { return down.overlaps({*restart, *restart}); };
-        return restart && reader_.is_remote &&
-               std::ranges::any_of(model_.outcome.link_down, hides) && may_have_missed_newer(newer);
-    }
-
-    // The missed value was written between the daemon's older value and the repeat that this needs.
-    // Nothing tells the daemon whether the reader has got it, and without it the repeat is due.
-    // After an outage of the link the reader probably has, but its key is unknown.
-    [[nodiscard]] bool is_written_before_repeat(const Sample& repeat, std::size_t missed) const {
-        const Time repair = 2 * delivery_time + 4 * model_.scenario.link_delay;
-        bool had_value = false;
-        return std::ranges::any_of(record_.samples, [&](const Sample& one) {
-            had_value = had_value || (one.sender == Sender::writer && rank(one) == rank(repeat));
-            if (one.sender != Sender::daemon || rank(one) >= rank(repeat) ||
-                model_.instance_of(one.operation) != model_.instance_of(missed) ||
-                one.at >= model_.written(missed) + model_.scenario.link_delay)
-                return false;
-            const bool is_interrupted =
-                model_.written(missed) - delivery_time < restart_before_repeat(one) ||
-                (topic_.keys != 0 &&
-                 model_.written(missed) - delivery_time < outage_before_repeat(one));
-            // The daemon cannot know whether a value that was written at the same time came first.
-            if (is_interrupted &&
-                std::chrono::abs(model_.written(repeat.operation) - one.at) < delivery_time)
-                return true;
-            return had_value && (is_interrupted || repeat.at < one.at + repair);
-        });
-    }
-
-    // The daemon has sent an older value before it could hear of a backlog and of a missed sample.
-    // Nothing tells it which of the three the reader got last.
-    [[nodiscard]] bool precedes_news(const Sample& older,
-                                     std::size_t backlog,
-                                     std::size_t missed) const {
-        return older.sender == Sender::daemon && older.operation < backlog &&
-               model_.received(missed) == never && older.at < model_.received(backlog) &&
-               older.at < notice_deadline(model_, backlog) &&
-               older.at < notice_deadline(model_, missed);
-    }
-
-    // With a key, the daemon then repeats the backlog.
-    [[nodiscard]] bool is_missed_before_late_repeat(const Sample& repeat,
-                                                    std::size_t missed) const {
-        bool had_value = false;
-        return topic_.keys != 0 && std::ranges::any_of(record_.samples, [&](const Sample& one) {
-                   had_value =
-                       had_value || (one.sender == Sender::writer && rank(one) == rank(repeat));
-                   return had_value &&
-                          model_.instance_of(one.operation) == model_.instance_of(missed) &&
-                          precedes_news(one, repeat.operation, missed) && repeat.at < one.at + 15s;
-               });
-    }
-
-    // Without a key, the daemon repeats nothing.
-    [[nodiscard]] bool is_late_repeat_withheld(const Sample& older, std::size_t backlog) const {
-        for (std::size_t missed = 0; missed < model_.scenario.operations.size(); ++missed) {
-            if (topic_.keys == 0 && precedes_news(older, backlog, missed) &&
-                matches(model_.writer_of(missed), reader_) &&
-                notice_deadline(model_, missed) < older.at + 15s)
-                return true;
-        }
-        return false;
-    }
-
     // Whether the value's own writer has disposed the instance by that time, and nothing revives
     // it.
     [[nodiscard]] bool is_disposed_again(std::size_t value, Time time) const {
@@ -631,38 +428,7 @@ class ReaderJudge {
             return;
         // A value that the daemon never had is lost with the first older one that follows it.
         const Sample& older = model_.received(newer) == never ? *state.overwrite : *state.last;
-        add(Flaw::harm, why_overwritten(older, newer), newer);
-    }
-
-    [[nodiscard]] Cause why_overwritten(const Sample& older, std::size_t newer) const {
-        Cause cause = Cause::none;
-        if (model_.received(newer) == never) {
-            const Time noticed = notice_deadline(model_, newer);
-            if (older.at < noticed && may_be_delayed(older)) cause = Cause::in_flight;
-            if (older.at < model_.written(newer) + 2 * model_.scenario.link_delay)
-                cause = Cause::in_flight;
-            if (is_written_before_repeat(older, newer) ||
-                is_missed_before_late_repeat(older, newer))
-                cause = Cause::in_flight;
-            if (model_.is_unregistered_later(newer)) cause = Cause::unregistered_unseen;
-            if (announces_log()) cause = Cause::log_behind_live;
-            if (noticed == never &&
-                (is_new_to_daemon(newer) || topic_.depth == keep_all ||
-                 ends_in_discovery_unheard(newer) || crashes_in_idle_outage(newer) ||
-                 returns_only_to_reader(newer)))
-                cause = Cause::ended_unheard;
-        } else if (model_.may_be_lost_waiting(newer) && is_new_to_daemon(newer)) {
-            cause = Cause::ended_unheard;
-        } else if (model_.may_seem_replaced(newer)) {
-            cause = Cause::received_in_that_order;
-        } else if (may_seem_out_of_reach(newer)) {
-            cause = Cause::seemed_confined;
-        } else if (is_repeat_interrupted(older, newer) || is_repeat_cut_off(older, newer) ||
-                   is_repeat_lost_behind_link(older, newer) ||
-                   is_late_repeat_withheld(older, newer)) {
-            cause = Cause::missed_newer;
-        }
-        return cause;
+        add(Flaw::harm, why_harmed(model_, index_, older, newer), newer);
     }
 
     void judge_end(const Instance& instance, const History& history) {
@@ -790,13 +556,18 @@ class ReaderJudge {
         if (model_.may_seem_replaced(newer)) return Cause::received_in_that_order;
         if (may_seem_out_of_reach(newer)) return Cause::seemed_confined;
         if (!has(newer)) return why_lacking(newer);
-        const bool is_live = last && last->sender == Sender::writer && is_sent_directly(newer) &&
-                             record_.started < model_.written(last->operation);
-        if (is_live || (last && follows_unseen_outage(*last))) return Cause::writers_crossed;
-        return may_have_missed_newer(newer) || spares_cut_off_sibling(newer) ||
-                       spares_sibling_of_downtime(newer)
-                   ? Cause::missed_newer
-                   : Cause::none;
+        if (last && is_left_to_writers(*last, newer)) return Cause::writers_crossed;
+        return may_be_vetoed() ? Cause::vetoed : Cause::none;
+    }
+
+    // The daemon does not correct the order of two live writers. It repeats its own value only
+    // behind a history that arrives in the join.
+    [[nodiscard]] bool is_left_to_writers(const Sample& last, std::size_t newer) const {
+        const Time met =
+            std::max(record_.started, model_.record_of_writer(last.operation).life.from);
+        return may_be_direct(last) &&
+               (may_be_direct({.operation = newer, .sender = Sender::unknown}) ||
+                is_sent_directly(newer) || last.at > met + delivery_time || met > record_.started);
     }
 
     // Whether the instance's state at the reader can be from a writer itself, which then outranks
@@ -882,12 +653,6 @@ class ReaderJudge {
         });
     }
 
-    // Whether a writer has sent the sample when it found the reader again after such an outage.
-    [[nodiscard]] bool follows_unseen_outage(const Sample& sample) const {
-        return sample.sender == Sender::writer &&
-               is_in_unseen_outage(model_.writer_of(sample.operation), sample.at);
-    }
-
     // When the daemon has decided at the latest on a sample that was due from that time on.
     [[nodiscard]] Time round_by(Time since) const {
         std::vector<Period> outages = model_.outcome.daemon_down;
@@ -902,86 +667,18 @@ class ReaderJudge {
         return due;
     }
 
-    // Only for questions about the other reader: it adds no finding.
-    [[nodiscard]] ReaderJudge judge_of(std::size_t reader) const {
-        ReaderJudge other(model_, reader, findings_);
-        for (const Sample& sample : other.record_.samples)
-            other.had_.insert(rank(sample));
-        return other;
-    }
-
-    // The reader's history would overwrite a newer value at a KEEP_LAST sibling, or the reader was
-    // created while the history of a sibling of depth 1 was in flight.
+    // The reader was created while the history of a sibling of depth 1 was in flight.
     [[nodiscard]] bool is_hindered_by_sibling(std::size_t operation) const {
         const auto hinders = [&](std::size_t sibling) {
             const Reader& other = model_.scenario.readers[sibling];
             const Time started = model_.outcome.readers[sibling].started;
-            if (other.depth == keep_all || other.durability == Durability::volatile_kind)
-                return false;
-            // A history reaches only a sibling that is still being served, and a resend any.
-            const auto [first, second] = std::minmax(started, record_.started);
-            const bool is_reached = second < first + time_to_rediscover ||
-                                    !model_.is_in_view(reader_, {first, second}) ||
-                                    model_.may_seem_alive(operation, second);
-            return (is_reached && may_have_missed_newer(operation)) ||
-                   (other.depth == 1 && takes_history() && started < record_.started &&
-                    record_.started < started + delivery_time &&
-                    model_.written(operation) < record_.started);
+            return other.depth == 1 && other.durability != Durability::volatile_kind &&
+                   takes_history() && started < record_.started &&
+                   record_.started < started + delivery_time &&
+                   model_.written(operation) < record_.started;
         };
         return std::ranges::any_of(
             model_.siblings_of(index_, operation, round_by(model_.written(operation))), hinders);
-    }
-
-    // A KEEP_LAST sibling that was there before an outage may have a newer sample than the daemon.
-    // Whatever is sent again, or sent when the link returns, would reach that sibling too.
-    [[nodiscard]] bool spares_cut_off_sibling(std::size_t operation) const {
-        const auto is_spared = [&](std::size_t index) {
-            const ReaderJudge sibling = judge_of(index);
-            const auto is_back_with_it = [&](const Period& down) {
-                return sibling.record_.started < down.from && down.from < record_.started &&
-                       (has(operation) || record_.started < down.to + time_to_rediscover);
-            };
-            return sibling.reader_.depth != keep_all &&
-                   sibling.reader_.durability != Durability::volatile_kind &&
-                   std::ranges::any_of(model_.outcome.link_down, is_back_with_it) &&
-                   sibling.may_have_missed_newer(operation);
-        };
-        return reader_.is_remote &&
-               std::ranges::any_of(model_.siblings_of(index_, operation, record_.started),
-                                   is_spared);
-    }
-
-    // A KEEP_LAST sibling was there when one of its writers ended in a downtime, and so may have a
-    // newer value than the operation. A repeat would reach that sibling.
-    [[nodiscard]] bool spares_sibling_of_downtime(std::size_t operation) const {
-        const auto is_spared = [&](std::size_t index) {
-            const Reader& sibling = model_.scenario.readers[index];
-            const Time started = model_.outcome.readers[index].started;
-            const auto hides_end = [&](const Period& down) {
-                return started < down.to &&
-                       model_.written(operation) < down.to + time_to_rediscover &&
-                       hides_end_from(sibling, down);
-            };
-            return sibling.durability != Durability::volatile_kind &&
-                   (sibling.depth != keep_all || topic_.depth != keep_all) &&
-                   started < record_.started &&
-                   std::ranges::any_of(model_.outcome.daemon_down, hides_end);
-        };
-        return has(operation) &&
-               std::ranges::any_of(model_.siblings_of(index_, operation, record_.started),
-                                   is_spared);
-    }
-
-    // Whether a writer of the reader seemed live when the daemon went down, and is gone afterwards.
-    [[nodiscard]] bool hides_end_from(const Reader& reader, const Period& down) const {
-        for (std::size_t index = 0; index < model_.scenario.writers.size(); ++index) {
-            const WriterRecord& writer = model_.outcome.writers[index];
-            const Time noticed = writer.has_crashed ? owner_lease : delivery_time;
-            if (matches(model_.scenario.writers[index], reader) && writer.life.from < down.from &&
-                writer.life.to < down.to + delivery_time && down.from < writer.life.to + noticed)
-                return true;
-        }
-        return false;
     }
 
     // The writer has dropped the sample beside the reader, and a resend would overwrite the newer
@@ -1011,122 +708,13 @@ class ReaderJudge {
             reader_.durability >= Durability::transient &&
             model_.written(operation) < record_.started)
             return Cause::shared_position;
-        if (is_hindered_by_sibling(operation) || is_resend_hindered_by_sibling(operation) ||
-            spares_cut_off_sibling(operation))
+        if (is_hindered_by_sibling(operation) || is_resend_hindered_by_sibling(operation))
             return Cause::shared_position;
-        return !announces_log() && may_have_missed_newer(operation) ? Cause::missed_newer
-                                                                    : Cause::none;
+        return !announces_log() && may_be_vetoed() ? Cause::vetoed : Cause::none;
     }
 
-    // Whether the reader has started in a downtime, and the daemon cannot tell when the writer has
-    // ended: it seemed live at the beginning of that downtime, and was gone at its end.
-    [[nodiscard]] bool may_have_met_in_downtime(const WriterRecord& writer) const {
-        return std::ranges::any_of(model_.outcome.daemon_down, [&](const Period& down) {
-            return down.overlaps({record_.started, record_.started}) &&
-                   writer.life.from < down.from && writer.life.to < down.to &&
-                   down.from < writer.life.to + (writer.has_crashed ? owner_lease : Time{});
-        });
-    }
-
-    // A daemon awaits a stored writer for 30 s. Whether it has gone down again in that time, after
-    // the reader's start, and so has never learned of the writer's end.
-    [[nodiscard]] bool is_awaited_at_restart(Time end) const {
-        const auto hides = [&](const Period& first, const Period& second) {
-            return first.overlaps({end, end}) && record_.started < second.from &&
-                   second.from < first.to + daemon_lease;
-        };
-        const std::vector<Period>& downtimes = model_.outcome.daemon_down;
-        return std::ranges::adjacent_find(downtimes, hides) != downtimes.end();
-    }
-
-    // Whether a writer of the reader that has ended without an operation passes the test with an
-    // outage.
-    [[nodiscard]] bool has_ended_idle_writer(const auto& test) const {
-        for (std::size_t index = 0; index < model_.scenario.writers.size(); ++index) {
-            const Writer& writer = model_.scenario.writers[index];
-            const WriterRecord& record = model_.outcome.writers[index];
-            const auto hides = [&](const Period& down) { return test(writer, record, down); };
-            if (matches(writer, reader_) && record.life.to != never &&
-                std::ranges::count(model_.scenario.operations, index, &Operation::writer) == 0 &&
-                std::ranges::any_of(model_.outcome.link_down, hides))
-                return true;
-        }
-        return false;
-    }
-
-    // Whether a writer beside a remote reader has crashed just before an outage of their link, or
-    // ended during it.
-    [[nodiscard]] bool has_vanished_writer_without_operations() const {
-        return reader_.is_remote &&
-               has_ended_idle_writer(
-                   [this](const Writer& writer, const WriterRecord& record, const Period& down) {
-                       const Period unnoticed{
-                           record.life.to,
-                           record.life.to + (record.has_crashed ? owner_lease : Time{})};
-                       return writer.is_remote && down.overlaps(unnoticed) &&
-                              down.from <
-                                  std::max(record.life.to, record_.started) + delivery_time * 3 &&
-                              record_.started < down.to;
-                   });
-    }
-
-    // Whether an outage has hidden the end of a remote writer without operations, and has ended
-    // after the operation was written. That writer may have come back only to the reader, which the
-    // daemon suspects behind the link, or when another writer returns from the same outage.
-    [[nodiscard]] bool has_lost_writer_without_operations(std::size_t operation) const {
-        const auto has_other = [this](const Writer& lost, Period period) {
-            for (std::size_t index = 0; index < model_.scenario.writers.size(); ++index) {
-                const Writer& other = model_.scenario.writers[index];
-                if (&other != &lost && model_.is_behind_link(other) &&
-                    model_.outcome.writers[index].life.overlaps(period))
-                    return true;
-            }
-            return false;
-        };
-        return has_ended_idle_writer(
-            [&](const Writer& writer, const WriterRecord& record, const Period& down) {
-                const Time last_heard = std::min(record.life.to, down.from);
-                const Time back = down.to + time_to_rediscover;
-                return model_.is_behind_link(writer) && record.life.from < down.from &&
-                       record.life.to < back &&
-                       down.overlaps({last_heard + shortest_lease, last_heard + owner_lease}) &&
-                       record_.started < last_heard + owner_lease &&
-                       model_.written(operation) < back &&
-                       (reader_.is_remote || has_other(writer, {down.to, back}));
-            });
-    }
-
-    // Whether the reader may have a newer operation that the daemon could not get. The daemon knows
-    // neither the key nor the time of such an operation.
-    [[nodiscard]] bool may_have_missed_newer(std::size_t operation) const {
-        if (has(operation) && has_vanished_writer_without_operations()) return true;
-        if (has_lost_writer_without_operations(operation)) return true;
-        for (std::size_t other = 0; other < model_.scenario.operations.size(); ++other) {
-            const Writer& writer = model_.writer_of(other);
-            if (!matches(writer, reader_) ||
-                !model_.may_seem_alive(other, std::max(record_.started, model_.written(operation))))
-                continue;
-            if (model_.received(other) == never) return true;
-            // The runs of a program with a persistence GUID are one writer.
-            const bool is_same_program = writer.has_persistence_guid() &&
-                                         model_.writer_of(operation).has_persistence_guid() &&
-                                         &model_.writer_of(operation) != &writer &&
-                                         model_.writer_of(operation).program == writer.program;
-            // The daemon cannot tell whether the writer went on during an outage.
-            const bool is_written_beside_reader =
-                other != operation && reader_.is_remote && writer.is_remote &&
-                (is_same_program || model_.instance_of(other) == model_.instance_of(operation));
-            const Time end = model_.record_of_writer(other).life.to;
-            if (has(operation) && may_have_met_in_downtime(model_.record_of_writer(other)))
-                return true;
-            if (end != never &&
-                (record_.started < end + owner_lease || is_awaited_at_restart(end)) &&
-                !model_.is_connected(writer, {end, end + owner_lease}) &&
-                (has(operation) || is_written_beside_reader ||
-                 model_.may_seem_alive(operation, record_.started)))
-                return true;
-        }
-        return false;
+    [[nodiscard]] bool may_be_vetoed() const {
+        return !record_.is_called_complete && may_have_gap(model_, index_);
     }
 
     // --- The history
@@ -1144,24 +732,8 @@ class ReaderJudge {
         if (!shows_all()) return;
         for (const std::size_t operation : history) {
             if (is_listed(operation) && !has(operation))
-                add(Flaw::hole, why_lacking(history, operation), operation);
+                add(Flaw::hole, why_lacking(operation), operation);
         }
-    }
-
-    // A live writer sends the reader a newer value, which a value that expires has replaced in the
-    // store. The daemon could not repeat it after the older one.
-    [[nodiscard]] bool may_be_evicted_by_expired(const History& history, std::size_t older) const {
-        const auto live = std::ranges::find_if(history, [&](std::size_t one) {
-            return one > older && !model_.expires(one) &&
-                   model_.may_seem_alive(one, record_.started);
-        });
-        return live != history.end() && model_.expires(history.back());
-    }
-
-    [[nodiscard]] Cause why_lacking(const History& history, std::size_t operation) const {
-        const Cause cause = why_lacking(operation);
-        const bool is_kept_back = !announces_log() && may_be_evicted_by_expired(history, operation);
-        return cause == Cause::none && is_kept_back ? Cause::missed_newer : cause;
     }
 
     // A writer that seems confined joins the topic's history only with its multicast announcement.
@@ -1181,7 +753,7 @@ class ReaderJudge {
             if (!model_.is_value(*at)) continue;
             --left;
             if (at == history.rbegin() || !is_listed(*at) || has(*at)) continue;
-            const Cause cause = why_lacking(history, *at);
+            const Cause cause = why_lacking(*at);
             // The store evicts in the order of reception.
             const bool is_reordered = model_.is_overtaken(*at) ||
                                       model_.is_followed_by_older(*at) ||

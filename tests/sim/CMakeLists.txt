@@ -19,7 +19,7 @@ durabilityd_add_test(durability_sim_test PROGRAM sim_tests LABELS sim
 # Generated schedules, days and scenarios. The model of ../oracle judges the scenarios.
 durabilityd_add_test(durability_oracle_test PROGRAM sim_tests LABELS sim BY_CASE
     SOURCES oracle_player.cpp oracle_test.cpp random_test.cpp random_topics_test.cpp robot_days_test.cpp two_robots_test.cpp
-        oracle_exact_test.cpp oracle_rate_test.cpp oracle_text_test.cpp
+        oracle_exact_test.cpp oracle_rate_test.cpp oracle_small_test.cpp oracle_text_test.cpp
     LIBS durability_oracle durability_sim_world durability_test_processes)
 
 durabilityd_add_test(durability_stories_test PROGRAM sim_tests LABELS sim BY_CASE

@@ -57,6 +57,7 @@ class ScenarioPlayer {
             world_.daemon(which).service().check_invariants();
             list_store(world_.daemon(which));
         }
+        if (daemons_.size() == 1) note_status(world_.daemon().status());
         return std::move(outcome_);
     }
 
@@ -286,6 +287,17 @@ class ScenarioPlayer {
             for (const store::ListedSample& listed : retained) {
                 if (const auto sample = identify(listed.source_timestamp)) group.push_back(*sample);
             }
+        }
+    }
+
+    void note_status(const DomainStatus& status) {
+        for (std::size_t index = 0; index < subscribers_.size(); ++index) {
+            std::set<std::string> states;
+            for (const ReaderStatus& row : status.readers) {
+                if (row.guid == subscribers_[index].reader->data.guid) states.insert(row.state);
+            }
+            outcome_.readers[index].is_called_complete =
+                states == std::set<std::string>{"complete"};
         }
     }
 

@@ -22,10 +22,9 @@ constexpr Guid vetoed_key{{}, {0xfffffffd}};
 
 // The members of Progress that are stored as entries with a GUID and an arrival.
 std::map<Guid, Arrival> entries_of(const Guid& reader, const Progress& progress) {
-    std::map<Guid, Arrival> entries{{Guid{}, progress.join.lacks_after},
-                                    {reader, progress.reached},
-                                    {vetoed_key, progress.is_vetoed ? 0 : store::max_arrival}};
-    std::erase_if(entries, [](const auto& entry) { return entry.second == store::max_arrival; });
+    std::map<Guid, Arrival> entries = progress.join.lacks;
+    if (progress.reached != store::max_arrival) entries[reader] = progress.reached;
+    if (progress.is_vetoed) entries[vetoed_key] = 0;
     return entries;
 }
 // No machine has more; a record that claims so is not ours.
@@ -306,7 +305,7 @@ std::optional<ProcessProgress> decode_progress(ByteView key, ByteView bytes) {
         for (std::uint64_t i = 0; i < entries; ++i) {
             const Guid guid{{in.octets<12>()}, EntityId{in.u32()}};
             const Arrival arrival = in.u64();
-            if (guid == Guid{}) progress.join.lacks_after = arrival;
+            if (guid == Guid{} || guid.entity.is_writer()) progress.join.add_lack(guid, arrival);
             if (guid == reader) progress.reached = arrival;
             if (guid == vetoed_key) progress.is_vetoed = true;
         }

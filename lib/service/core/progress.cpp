@@ -1,9 +1,28 @@
 #include "service/core/progress.hpp"
 
 #include <algorithm>
-#include <utility>
 
 namespace durability::service {
+
+void OpenJoin::add_lack(const Guid& source, Arrival after) {
+    if (after < lacks_after(source)) lacks[source] = after;
+    if (lacks.size() > most_sources) lacks = {{Guid{}, lacks_after()}};
+}
+
+Arrival OpenJoin::lacks_after(const Guid& source) const {
+    Arrival first = store::max_arrival;
+    for (const auto& [one, after] : lacks) {
+        if (one == source || one == Guid{}) first = std::min(first, after);
+    }
+    return first;
+}
+
+Arrival OpenJoin::lacks_after() const {
+    Arrival first = store::max_arrival;
+    for (const auto& [source, after] : lacks)
+        first = std::min(first, after);
+    return first;
+}
 
 void Progress::come(Arrival last) {
     if (is_there()) return;
@@ -19,8 +38,8 @@ void Progress::begin() {
 void Progress::go(Arrival last) {
     is_begun = false;
     if (!is_there()) return;
-    const Arrival lacks_after = std::exchange(join.lacks_after, store::max_arrival);
-    if (lacks_after < last) miss_also({lacks_after + 1, last});
+    if (join.lacks_after() < last) miss_also({join.lacks_after() + 1, last});
+    join.lacks.clear();
     reached = store::max_arrival;
     until = std::max(last, missing.last());
     // A round may have begun after the reader was last heard.

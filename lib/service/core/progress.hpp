@@ -7,21 +7,25 @@
 #include "service/core/arrival_set.hpp"
 #include "store/api/commands.hpp"
 
-#include <algorithm>
 #include <map>
 
 namespace durability::service {
 
-// Where a join that has not ended begins again after a restart. max_arrival: nowhere.
+// Where a join that has not ended begins again after a restart.
 struct OpenJoin {
-    Arrival lacks_after{store::max_arrival};  // the reader may lack the later arrivals
+    // By source: the reader may lack the samples after that arrival. Guid{} stands for all sources.
+    std::map<Guid, Arrival> lacks{};
+    static constexpr std::size_t most_sources = 14;
     // A sample of the daemon's may have reached the reader after one of the later arrivals.
     Arrival crossed_after{store::max_arrival};
 
-    void add(const OpenJoin& other) {
-        lacks_after = std::min(lacks_after, other.lacks_after);
-        crossed_after = std::min(crossed_after, other.crossed_after);
-    }
+    // More than `most_sources` become one entry for all.
+    void add_lack(const Guid& source, Arrival after);
+    // max_arrival: the reader lacks none of the source's samples.
+    [[nodiscard]] Arrival lacks_after(const Guid& source) const;
+    // Likewise for all sources.
+    [[nodiscard]] Arrival lacks_after() const;
+
     friend bool operator==(const OpenJoin&, const OpenJoin&) = default;
 };
 

@@ -58,6 +58,7 @@ struct SourceWriter {
     SequenceNumber last_unregister{};  // the greatest number of such an operation
     SequenceNumber stored_through{};   // an earlier run or copies have given the store these
     SequenceNumber last_skipped{};     // the end of the last gap above that
+    Now skipped_at{};
     // With a persistence GUID: the highest number of a copy that is older than this endpoint.
     SequenceNumber copied_from_earlier_run{};
     SequenceNumber first_delayed{max_sequence_number};  // see DelayedSamples

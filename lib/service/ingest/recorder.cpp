@@ -337,6 +337,10 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
         streams_.insert(source.data.guid);
     if (sample.meta.lifecycle == Lifecycle::unregister ||
         sample.meta.lifecycle == Lifecycle::dispose_unregister) {
+        // A writer also drops the samples of an instance that it unregisters, with no replacement.
+        if (source.last_skipped > source.last_unregister && !group.is_outranked(source))
+            group.gaps.add(
+                {{source.source, source.last_skipped}, source.skipped_at, source.location});
         source.last_unregister = sample.number;
     }
     const bool is_keyless = group.meta.key.keyed && !sample.meta.key && !group.types.key_plan;

@@ -379,7 +379,10 @@ bool WriterTable::delay(ServedGroup& group,
                         Now now) {
     const bool is_gap =
         sample.irrelevant && !sample.too_large && sample.number > source.stored_through;
-    if (is_gap) source.last_skipped = sample.number;
+    if (is_gap) {
+        source.last_skipped = sample.number;
+        source.skipped_at = now;
+    }
     PeerSync& peers = *context_.peer_sync;
     const std::string& topic = group.meta.key.topic;
     const bool is_new_here =

@@ -249,7 +249,8 @@ void Delivery::note_absence(LateReader& reader, MonoTime now) const {
             reader.join.on_absence({MonoTime::min(), now});
         }
     }
-    if (!has_record && reader.is_found_late() && reader.join.absence().until == MonoTime::min())
+    if (!has_record && reader.is_just_found && reader.data.created.valid() &&
+        after(reader.created, Timing::unreachable) < now)
         reader.join.on_absence({.since = reader.created, .until = now, .is_by_age = true});
 }
 
@@ -285,8 +286,12 @@ bool Delivery::record_join(const LateReader& reader, MonoTime now) {
     if (!is_present(reader)) return false;
     Progress& record = progress_.of(key_, reader.data.guid);
     OpenJoin open = reader.join.summary(scope(reader, now));
-    if (reader.state != State::done) open.add({.lacks_after = record.join.lacks_after});
-    if (reader.state != State::done && reader.state != State::monitoring) open.add(record.join);
+    if (reader.state != State::done) {
+        for (const auto& [source, after] : record.join.lacks)
+            open.add_lack(source, after);
+        if (reader.state != State::monitoring)
+            open.crossed_after = std::min(open.crossed_after, record.join.crossed_after);
+    }
     const auto& autodisposing = reader.join.autodisposing();
     const bool has_changed = record.join != open || record.autodisposing != autodisposing;
     record.join = open;
@@ -478,9 +483,9 @@ void Delivery::on_lease_expired(const Guid& reader, MonoTime last_heard) {
     }
     // Writers had no time to repair the last samples.
     if (!group_.policy.is_cover())
-        record.join.add({progress_.arrival_at(last_heard - Timing::unreachable)});
+        record.join.add_lack({}, progress_.arrival_at(last_heard - Timing::unreachable));
     for (const auto& [source, lack] : late.join.doubts().lacks)
-        record.join.add({lack.after});
+        record.join.add_lack(source, lack.after);
     progress_.save(key_);
 }
 

@@ -489,11 +489,12 @@ void Delivery::give_numbers() {
                           !discovery::peer_facts(reader->data.vendor).ignores_coherent_sets;
         missing.add(reader->decision.owed);
         reader->has_replay = reader->has_replay || !missing.empty();
+        Progress& progress = progress_.of(key_, share.reader);
         if (!missing.empty() && reader->needs_repeats())
-            progress_.of(key_, share.reader)
-                .join.add({.crossed_after = reader->decision.crossed_after});
-        progress_.of(key_, share.reader).miss_only(std::move(missing));
-        progress_.of(key_, share.reader).send(reader->decision.spans);
+            progress.join.crossed_after =
+                std::min(progress.join.crossed_after, reader->decision.crossed_after);
+        progress.miss_only(std::move(missing));
+        progress.send(reader->decision.spans);
         enter(*reader, State::recording, "no other reader of the process is expected");
     }
     if (prepare.shares.empty()) return;

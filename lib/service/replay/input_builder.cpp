@@ -125,6 +125,7 @@ StoreGaps gaps_for(const ReaderScope& scope, WallTime now) {
         gaps.has_unrecorded_writer =
             newest_value_wins(scope.group) && scope.facts.has_unseen_writer(reader, false);
         gaps.evictable = evictable_sources(scope);
+        gaps.doubts_arrivals = doubts_arrivals(scope);
     } else if (scope.group.policy.is_cover()) {
         // An unrecorded writer makes all sources WriterState::is_withheld. But a new node may have
         // given the reader a value, and ended before it has named its writer. That risk is not
@@ -192,6 +193,7 @@ RoundInput build_round_input(const ReaderScope& scope,
                      .is_resend_only = reader.request.is_resend_only,
                      .has_other_groups = groups.size() > 1};
     input.rule.spares_sibling = reader.request.spares_sibling;
+    input.reader.created = now - (scope.now - reader.created);
     // Another daemon may have served the reader, in this one's place or before its start.
     input.reader.may_have_any = reader.left_to != unknown_prefix ||
                                 reader.created_before != MonoTime::min() ||

@@ -30,13 +30,14 @@ void Join::start(const ReaderScope& scope, const GuidPrefix& process) {
 }
 
 void Join::resume_lacks(const ReaderScope& scope, const Progress& known) {
-    is_interrupted_ = known.join.lacks_after != store::max_arrival;
-    if (is_interrupted_) add_lacks(scope, known.join.lacks_after, resend_after_restart);
-    if (!known.is_there() || !scope.has_windows()) return;
-    // These writers have come and gone in this run, before the daemon has found the reader again.
+    is_interrupted_ = !known.join.lacks.empty();
     for (const Guid& source : scope.group.authors) {
+        if (const Arrival after = known.join.lacks_after(source); after != store::max_arrival)
+            add_lack(source, after, resend_after_restart);
+        // The writer has come and gone in this run, before the daemon has found the reader again.
         const WriterState state = scope.facts.writer_state(scope.group, source, scope.reader);
-        if (!state.is_live && state.last_heard > scope.group.opened)
+        if (known.is_there() && scope.has_windows() && !state.is_live &&
+            state.last_heard > scope.group.opened)
             add_lack(
                 source, scope.progress.arrival_at(scope.group.opened), resend_after_short_life);
     }
@@ -90,6 +91,10 @@ void Join::on_contact(const ReaderScope& scope, const Outage& outage) {
         for (const auto& [guid, writer] : group->writers) {
             Pair* const pair = pair_with(scope, writer);
             if (pair == nullptr || pair->has_ended()) continue;
+            if (!writer.location.is_on_this_machine()) ask(scope, writer);
+            // Only a long silence can be that of the reader's process, and not of its link.
+            if (!outage.is_long() && discovery::have_same_host(writer.location, reader.location))
+                continue;
             const bool keeps_little = scope.has_windows() && keeps_too_little(writer, reader.rule);
             // Random packet loss looks like a short outage, and must not cause duplicates.
             const bool may_drop =
@@ -105,7 +110,6 @@ void Join::on_contact(const ReaderScope& scope, const Outage& outage) {
                         .is_outage = true});
             if (has_expired)
                 open_rediscovery_window(scope, writer, outage.since - reader.lease, scope.now);
-            if (!writer.location.is_on_this_machine()) ask(scope, writer);
         }
     }
     for (const Guid& source : scope.group.authors) {
@@ -492,7 +496,10 @@ void Join::watch_crossings(const ReaderScope& scope) {
         const Pair& pair = pairs_.at(writer);
         const WriterEvidence known = scope.evidence(writer, pair);
         if (pair.answer() != Pair::Answer::given || pair.is_ahead(known)) return false;
-        if (known.first_written < served_) {
+        // Crash cover does not record all writers, and so risks no repeat of a later value.
+        const bool has_later =
+            after(served_, clock_tolerance) < known.last_stamped && known.last_stamped <= scope.now;
+        if (known.first_written < served_ && (scope.has_windows() || !has_later)) {
             check_again(scope);
             if (pair.is_delivering()) delivering_.insert(writer);
         }
@@ -520,14 +527,14 @@ void Join::check_again(const ReaderScope& scope) {
 OpenJoin Join::summary(const ReaderScope& scope) const {
     OpenJoin open{.crossed_after = std::min(doubts_.order.summary, doubts_.order.unknown_after)};
     if (!scope.has_windows()) return open;
-    if (is_reader_silent()) open.add({scope.progress.arrival_at(silent_since_)});
+    if (is_reader_silent()) open.add_lack({}, scope.progress.arrival_at(silent_since_));
     for (const auto& [source, lack] : doubts_.lacks)
-        open.add({lack.after});
+        open.add_lack(source, lack.after);
     for (const auto& [writer, pair] : pairs_) {
         const Window& window = pair.window();
         if (pair.is_active() && scope.group.writers.contains(writer) &&
             (window.may_drop || !window.is_trusted))
-            open.add({window.after});
+            open.add_lack(pair.traits.source, window.after);
     }
     return open;
 }

@@ -140,7 +140,7 @@ struct LateReader {
     [[nodiscard]] bool needs_repeats() const;
     // Whether the reader may have existed at that time.
     [[nodiscard]] bool existed_at(MonoTime time) const {
-        return created <= time || (was_served_before() && !has_known_age);
+        return created < time || (was_served_before() && !has_known_age);
     }
     [[nodiscard]] bool is_open() const {
         return !decision.promised.empty() || !decision.deferred.empty() || !orphaned.empty();

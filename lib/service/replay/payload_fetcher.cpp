@@ -5,6 +5,7 @@
 #include "service/peers/peer_services.hpp"
 #include "service/replay/replay_sample.hpp"
 #include "service/replay/shared_position.hpp"
+#include "service/replay/writer_history.hpp"
 #include "service/rules/static_transforms.hpp"
 #include "service/rules/topic_kind.hpp"
 
@@ -161,9 +162,14 @@ unsigned timestamp_variant(const LateReader& reader, const participant::Particip
 }
 
 // Whether the reader may have had the sample, from the daemon or from its writer.
-bool may_be_repeat(const store::ReadSample& sample, const LateReader& reader) {
-    return reader.round.writer(sample.meta.id.writer).is_heard ||
-           reader.decision.repeats.contains(sample.arrival);
+bool may_be_repeat(const store::ReadSample& sample,
+                   const LateReader& reader,
+                   const ServedGroup& group) {
+    const Guid& source = sample.meta.id.writer;
+    const bool was_present = !reader.round.input().reader.misses(listed_of(sample, 0));
+    return reader.decision.repeats.contains(sample.arrival) ||
+           (reader.round.writer(source).is_heard &&
+            (was_present || may_keep_history(group, source)));
 }
 
 }  // namespace
@@ -328,7 +334,7 @@ void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
         if (is_hidden) sample.meta.lifecycle = Lifecycle::dispose;
         const SampleForm form{sample.meta.key && facts_.sends_key_hashes(sample.meta.id.writer),
                               to_fastdds_3,
-                              drops_repeats && may_be_repeat(sample, reader),
+                              drops_repeats && may_be_repeat(sample, reader, group),
                               reader.is_daemon()};
         rtps::ReplaySample& replay =
             samples.emplace_back(to_replay(sample, read.bytes, group, reader.data.vendor, form));

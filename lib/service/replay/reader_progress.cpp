@@ -107,8 +107,8 @@ void ReaderProgress::note_unreached(EntityId writer,
         if (!is_absent(key)) continue;
         bool has_changed = false;
         for (auto& [reader, progress] : process.readers) {
-            if (!progress.is_there() || progress.join.lacks_after <= after) continue;
-            progress.join.lacks_after = after;
+            if (!progress.is_there() || progress.join.lacks_after({}) <= after) continue;
+            progress.join.add_lack({}, after);
             has_changed = true;
         }
         if (has_changed) save(key);

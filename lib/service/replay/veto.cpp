@@ -50,13 +50,14 @@ bool was_cut_off_with(const WriterEnd& end, const ReaderScope& scope) {
            (!end.has_exited || after(end.last_heard, margin) > absence.until);
 }
 
-// Until when the writer may have given the reader values that the daemon has not heard.
+// Until when the writer may have given the reader values that the daemon has not heard. After a
+// reboot, all nodes start at about the same time as the daemon, and none has met an earlier writer.
 std::optional<MonoTime> unheard_until(const WriterEnd& end, const ReaderScope& scope) {
     const LateReader& reader = scope.reader;
+    if (end.is_of_earlier_boot && !reader.was_served_before()) return std::nullopt;
     if (was_cut_off_with(end, scope)) return std::max(end.last_heard, reader.join.absence().until);
-    const bool has_met = reader.existed_at(end.last_heard) &&
-                         (!end.is_of_earlier_boot || reader.was_served_before());
-    return end.is_unheard && has_met ? std::optional(end.last_heard) : std::nullopt;
+    if (end.is_unheard && reader.existed_at(end.last_heard)) return end.last_heard;
+    return std::nullopt;
 }
 
 std::vector<WriterEnd> silent_writers(const ReaderScope& scope) {
@@ -123,6 +124,14 @@ std::vector<OrderedValue> gaps_of(const ReaderScope& scope, WallTime now) {
             value_for(scope, {source, max_sequence_number}, {*until, now - (scope.now - *until)}));
     }
     return values;
+}
+
+// Parts do not replace each other. An owner wins whatever its timestamps, and so does the live
+// publisher of a kept map.
+bool doubts_arrivals(const ReaderScope& scope) {
+    const OrderingRule& rule = scope.reader.rule;
+    return can_be_harmed(scope) && !rule.is_per_writer && !rule.live_overrides &&
+           scope.group.meta.key.ownership == OwnershipKind::shared;
 }
 
 std::vector<Guid> evictable_sources(const ReaderScope& scope) {

@@ -12,6 +12,8 @@ namespace durability::service {
 [[nodiscard]] std::vector<OrderedValue> gaps_of(const ReaderScope& scope, WallTime now);
 // Of those, the gaps that ingest has seen; see Gaps.
 [[nodiscard]] std::vector<OrderedValue> seen_gaps_of(const ReaderScope& scope);
+// Whether a value with a later timestamp is a gap, if another writer's has arrived after it.
+[[nodiscard]] bool doubts_arrivals(const ReaderScope& scope);
 // The writers of other groups that may have sent the reader values which the store has evicted.
 [[nodiscard]] std::vector<Guid> evictable_sources(const ReaderScope& scope);
 

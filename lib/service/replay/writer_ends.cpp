@@ -22,7 +22,8 @@ void WriterEnds::on_opened(const ServedGroup& group) {
                    publisher.end != Publisher::End::exit &&
                    !publisher.location.is_on_this_machine()) {
             end.last_heard = publisher.ended_at;
-            end.given_up = after(publisher.ended_at, Timing::rediscovery);
+            if (publisher.ended_at != MonoTime::min())
+                end.given_up = after(publisher.ended_at, Timing::rediscovery);
             add(group, writer, end);
         }
     }

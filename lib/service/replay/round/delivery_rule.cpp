@@ -93,7 +93,7 @@ bool is_only_observed(const store::ListedSample& sample, const Round& round) {
 
 bool is_vetoed(const store::ListedSample& sample, const Round& round) {
     return precedes_gap(sample, round) || may_overwrite_evicted(sample, round) ||
-           precedes_purged_map(sample, round);
+           precedes_purged_map(sample, round) || round.is_disputed(sample);
 }
 
 std::string_view name(Verdict verdict) {

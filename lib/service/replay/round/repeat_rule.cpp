@@ -34,6 +34,18 @@ bool is_kept_by_reader(const Sample& sample, const Round& round) {
            (share != nullptr && share->outranks_daemon && round.live_sender(sample) != nullptr);
 }
 
+// Whether the first round of another group may send an older value. A later repeat would be a
+// resend, which reaches the reader's siblings and which an outage can prevent.
+bool follows_other_group(const Sample& sample, const Round& round) {
+    const RoundInput& input = round.input();
+    return input.ends_with_newest && !input.is_resend_only &&
+           round.newest().has(sample.instance, [&](const OrderedValue& other) {
+               const WriterState& writer = round.writer(other.id.writer);
+               return writer.group != round.writer(sample.id.writer).group && !writer.is_observed &&
+                      must_follow(sample, other, round);
+           });
+}
+
 // Whether the daemon may have sent an older value after the sample, in an earlier round.
 bool is_crossed_by_daemon(const Sample& sample, const Round& round) {
     const RoundInput& input = round.input();
@@ -85,7 +97,8 @@ bool needs_repeat(const store::ListedSample& sample, const Round& round) {
     const auto has_crossed = [&](const Guid& source) {
         return is_crossed_by_history(sample, source, round);
     };
-    return round.follows_chosen(sample) || is_crossed_by_daemon(sample, round) ||
+    return round.follows_chosen(sample) || follows_other_group(sample, round) ||
+           is_crossed_by_daemon(sample, round) ||
            (is_replayed && std::ranges::any_of(order.histories, has_crossed));
 }
 

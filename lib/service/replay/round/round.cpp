@@ -364,6 +364,35 @@ bool Round::is_map_of_silent(const store::ListedSample& sample) const {
     return state.is_heard && !state.is_live && !state.has_ended && !state.is_foreign;
 }
 
+bool Round::has_rival(std::uint64_t instance, const OrderedValue& value) const {
+    if (!value.order.written.valid()) return false;
+    const auto is_rival = [&](const Guid& source, WallTime written) {
+        const WriterShare* const share = input_.share(source);
+        const bool may_have =
+            written > input_.reader.created || (share != nullptr && !share->history.empty());
+        return source != value.id.writer && may_have && written > to_wall_time(value.order.written);
+    };
+    const auto is_evicted_rival = [&](const auto& entry) {
+        const WallTime written = entry.second.written(instance);
+        return written != WallTime::max() && is_rival(entry.first, written);
+    };
+    const auto is_stored_rival = [&](const OrderedValue& other) {
+        return other.order.written.valid() &&
+               is_rival(other.id.writer, to_wall_time(other.order.written));
+    };
+    return (std::ranges::any_of(overwritten_, is_evicted_rival) ||
+            newest_.has(instance, is_stored_rival)) &&
+           !newest_.outdates(input_.rule, instance, value, store::max_arrival);
+}
+
+bool Round::is_disputed(const store::ListedSample& sample) const {
+    if (!input_.gaps.doubts_arrivals || input_.writers.size() < 2) return false;
+    const auto is_contested = [&](const OrderedValue& value) {
+        return has_rival(sample.instance, value);
+    };
+    return is_contested(value_of(sample)) || newest_.has(sample.instance, is_contested);
+}
+
 bool Round::is_outdated(const store::ListedSample& sample, bool comes_last) const {
     const Arrival place = comes_last ? store::max_arrival : sample.arrival;
     return input_.rule.drops_older() &&

@@ -92,6 +92,10 @@ class Round {
     // Whether the reader may have the map from a publisher that is silent, but has not ended. Such
     // a map does not become older at that reader.
     [[nodiscard]] bool is_map_of_silent(const store::ListedSample& sample) const;
+    // Whether the newest value of the sample's instance ranks so only by its arrival, and the
+    // reader may have another writer's value with a later timestamp. The store may have evicted
+    // that one.
+    [[nodiscard]] bool is_disputed(const store::ListedSample& sample) const;
     // Whether the reader takes only the newest value, and may have a newer one when the sample
     // arrives. `comes_last`: the sample is sent after the rest of the round.
     [[nodiscard]] bool is_outdated(const store::ListedSample& sample,
@@ -114,6 +118,7 @@ class Round {
     [[nodiscard]] bool precedes_restart(const store::ListedSample& sample) const;
     [[nodiscard]] bool is_held(const store::ListedSample& sample, SequenceRange announced) const;
     [[nodiscard]] bool may_precede_replay(const store::ListedSample& sample) const;
+    [[nodiscard]] bool has_rival(std::uint64_t instance, const OrderedValue& value) const;
     [[nodiscard]] Arrival rank_of(const store::ListedSample& sample) const;
 
     RoundInput input_;

@@ -27,6 +27,7 @@ struct ReaderHistory {
     Doubts doubts{};  // which this round resolves
     // The reader may have samples from their writers, another group or an earlier round.
     bool has_other_input{false};
+    WallTime created{WallTime::max()};   // the reader has no earlier sample, except in a history
     bool may_have_any{false};            // stored sample, from another daemon or through a sibling
     std::map<Guid, Receipt> receipts{};  // by source
     SourceNumbers held{};                // by its request or by Progress::left_to_writers
@@ -104,6 +105,8 @@ struct StoreGaps {
     std::vector<SampleId> unstored{};
     // One for each gap. Their instances are unknown; see veto.hpp.
     std::vector<OrderedValue> values{};
+    // Where timestamps and arrivals disagree, the order is unknown; see Round::is_disputed().
+    bool doubts_arrivals{false};
     bool has_unrecorded_writer{false};  // which matches the reader
     bool evicts{false};                 // a contract of the topic is KEEP_LAST
     // The writers of other groups that may have sent the reader values which the store has evicted.
