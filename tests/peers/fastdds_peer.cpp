@@ -123,7 +123,7 @@ void fill_common(const Options& options, Durability durability, Qos& qos) {
     // instance.
     qos.resource_limits().max_samples = 0;
     qos.resource_limits().max_instances = 0;
-    qos.resource_limits().max_samples_per_instance = 0;
+    qos.resource_limits().max_samples_per_instance = options.instance_limit;
     // With the dynamic policies a reader never accepts a dispose that comes without a payload, and
     // asks for it again and again.
     qos.endpoint().history_memory_policy = rtps::PREALLOCATED_WITH_REALLOC_MEMORY_MODE;

@@ -35,6 +35,7 @@ both:  --domain N  --topic NAME  --type unkeyed|keyed|NAME (a type of keys.idl)
        --autodispose yes|no  --loopback yes|no  --seed S  --timeout S  --quiet  --bench
        --address ADDR (UDP on this address alone in place of loopback, at the standard's ports)
        --transport udp|large_data|easy_mode (Fast DDS)  --max-message-size OCTETS (Fast DDS)
+       --instance-limit SAMPLES (Fast DDS)
        --shared-memory yes|no (Fast DDS; only with --loopback no and --transport udp)
        --discovery-server LIST (Fast DDS: as ROS_DISCOVERY_SERVER)  --participant-lease MS (Fast DDS)
        --discovery simple|static|same_host (Fast DDS)  --positive-acks yes|no (Fast DDS)
@@ -263,6 +264,9 @@ void add_common(std::map<std::string_view, Setter>& table) {
         o.shared_memory = choice(k, v, "no", "yes");
     };
     table["--discovery-server"] = [](auto& o, auto, auto v) { o.discovery_server = v; };
+    table["--instance-limit"] = [](auto& o, auto k, auto v) {
+        o.instance_limit = number<std::int32_t>(k, v);
+    };
     table["--max-message-size"] = [](auto& o, auto k, auto v) {
         o.max_message_size = number<std::uint32_t>(k, v);
     };

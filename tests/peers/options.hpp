@@ -94,6 +94,7 @@ struct Options {
     std::optional<std::chrono::milliseconds> liveliness_lease;
     AccessScope access_scope{AccessScope::instance};
     bool ordered_access{false};
+    std::int32_t instance_limit{0};  // Fast DDS only: max_samples_per_instance; 0: none
     std::optional<std::chrono::milliseconds> lifespan;
     std::optional<std::chrono::milliseconds> latency_budget;
     std::optional<DurabilityService> durability_service;

@@ -114,7 +114,7 @@ TEST_CASE("a verdict that depends on other samples has its exceptions") {
          [](Reader& r, Samples&) {
              r = std::move(r).missed_end_of(1, 0);
              r.rule.is_per_writer = true;
-             r.gaps.unheard_after = 10;
+             r = std::move(r).without(3, 1);
          }},
         {"a live writer may still send a newer value that it has unregistered",
          Verdict::superseded,
@@ -211,9 +211,9 @@ TEST_CASE("each stored sample is owed to a late reader, or there is one reason w
          Verdict::covered},
 
         // What the daemon has missed, at arrival 7.
-        {"its writer's next sample", {5, 1, 5}, new_reader().without(1, 6), Verdict::missed},
+        {"its writer's next sample", {5, 1, 5}, new_reader().without(1, 6), Verdict::vetoed},
         {"its writer's previous sample", {8, 1, 5}, new_reader().without(1, 4), Verdict::owed},
-        {"another writer's later sample", {5, 1, 5}, new_reader().without(2, 1), Verdict::missed},
+        {"another writer's later sample", {5, 1, 5}, new_reader().without(2, 1), Verdict::vetoed},
         {"another writer's earlier sample", {8, 1, 5}, new_reader().without(2, 1), Verdict::owed},
 
         // LIFESPAN.
@@ -330,16 +330,25 @@ TEST_CASE("what a live writer has sent is promised no more") {
     CHECK(decision.promised.empty());
 }
 
-TEST_CASE("a repeat that may overwrite an unheard writer's value is reported") {
-    const bool is_unheard = GENERATE(false, true);
+TEST_CASE("the veto holds for a repeat too") {
+    const bool has_gap = GENERATE(false, true);
     Reader reader = Reader(ArrivalSet{}).with(1, {});
+    if (has_gap) reader = std::move(reader).without(2, 1);
     reader.rule.kind = Kind::newest_only;
     reader.reader.doubts.order.unknown_after = 0;
-    reader.reader.doubts.order.series = SeriesFilter::any();
-    reader.gaps.unheard_after = is_unheard ? 5 : 0;
     const Decision decision = reader.search({Stored(5, 1, 5)});
-    CHECK(decision.repeats == ArrivalSet{{5, 5}});
-    CHECK(decision.unverified.has_value() == is_unheard);
+    CHECK(decision.repeats.empty() == has_gap);
+    CHECK(decision.has_veto == has_gap);
+}
+
+TEST_CASE("a value that is the newest only by its arrival is vetoed if the reader has its rival") {
+    const bool was_present = GENERATE(false, true);
+    Reader reader = new_reader().with(1, {}).with(2, {});
+    reader.rule.kind = Kind::log_to_newest;
+    reader.gaps.doubts_arrivals = true;
+    reader.reader.created = WallTime{std::chrono::seconds{was_present ? 50 : 300}};
+    const Decision decision = reader.search({Stored(4, 2, 1).at(200), Stored(5, 1, 1).at(100)});
+    CHECK(decision.count(Verdict::vetoed) == (was_present ? 2 : 0));
 }
 
 TEST_CASE("the variants of a timestamp differ on the wire, and not in nanoseconds") {

@@ -15,7 +15,7 @@ struct Facts : DeliveryFacts {
     WriterState source;
     Window discovery;
     WriterEvidence known;
-    bool crosses_link{false};
+    std::vector<WriterEnd> ends;
     bool has_unrecorded_writer{false};
     MonoTime hold{MonoTime::min()};
 
@@ -23,7 +23,7 @@ struct Facts : DeliveryFacts {
 
     std::optional<Pair::Traits> traits(const SourceWriter& writer,
                                        const LateReader&) const override {
-        return Pair::Traits{.source = writer.source, .crosses_link = crosses_link};
+        return Pair::Traits{.source = writer.source};
     }
     Window window(const SourceWriter&, const LateReader&) const override { return discovery; }
     std::map<std::string, Guid> newer_frames(const ServedGroup&,
@@ -32,8 +32,7 @@ struct Facts : DeliveryFacts {
                                              const LateReader&) const override {
         return {};
     }
-    std::map<Guid, MonoTime> unseen_returns(const LateReader&) const override { return {}; }
-    std::optional<Guid> long_lost_writer(const LateReader&, MonoTime) const override { return {}; }
+    std::vector<WriterEnd> writer_ends(const LateReader&) const override { return ends; }
     std::set<std::string> frames_of(const Guid&) const override { return {}; }
     bool has_unseen_writer(const LateReader&, bool) const override { return has_unrecorded_writer; }
     WriterEvidence evidence(const Guid&, const LateReader&, MonoTime) const override {

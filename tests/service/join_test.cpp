@@ -1,5 +1,4 @@
-// A reader beside one live writer: its settling window, and the input that each decider makes of
-// it.
+// A reader beside one live writer: its join, and the input that a round gets from it.
 #include "service/core/source_table.hpp"
 #include "service/fake_facts.hpp"
 #include "service/replay/circumstances.hpp"
@@ -8,7 +7,7 @@
 
 #include <catch2/catch.hpp>
 
-namespace settling_test {
+namespace join_test {
 
 using namespace fake_facts;
 using namespace std::chrono_literals;
@@ -21,7 +20,7 @@ struct Bench : test::ServiceContext {
     ServedGroup group;
     ReaderProgress progress{context};
     LateReader reader;
-    Join& settling = reader.join;
+    Join& join = reader.join;
 
     Bench() {
         SourceTable(context, false).add_author(group, source_id);
@@ -36,19 +35,19 @@ struct Bench : test::ServiceContext {
     }
     void match() {
         reader.waiting_since = now.mono;
-        settling.start(scope(), {});
-        settling.ask(scope(), group.writers.at(source_id));
+        join.start(scope(), {});
+        join.ask(scope(), group.writers.at(source_id));
     }
     // The writer answers each probe.
     void run(Duration time) {
         for (const MonoTime end = now.mono + time; now.mono < end; now.mono += 10ms) {
-            settling.on_answer(scope(), source_id, held);
-            settling.step(scope());
+            join.on_answer(scope(), source_id, held);
+            join.step(scope());
         }
     }
-    void end_writer() { settling.on_end(scope(), {&group, source_id, source_id, now.mono}); }
+    void end_writer() { join.on_end(scope(), {&group, source_id, source_id, now.mono}); }
     RoundInput search() {
-        settling.begin_search(scope(), 0);
+        join.begin_search(scope(), 0);
         return build_round_input(scope(), {}, 0, {});
     }
 };
@@ -63,7 +62,7 @@ TEST_CASE_METHOD(Bench, "a round waits for the live writer's answer, and leaves 
     CHECK(search().shares.at(source_id).history == held);
     CHECK_FALSE(search().shares.at(source_id).is_sent);
     run(300ms);
-    CHECK(settling.is_settled());
+    CHECK(join.is_over());
     CHECK(search().shares.at(source_id).is_sent);
 }
 
@@ -80,25 +79,25 @@ TEST_CASE_METHOD(Bench, "a writer's end leaves a doubt only within its window") 
     match();
     run(lifetime);
     end_writer();
-    CHECK(settling.doubts().lacks.contains(source_id) == (lifetime < 200ms));
-    CHECK(settling.unconfirmed(scope()).contains(source_id));
+    CHECK(join.doubts().lacks.contains(source_id) == (lifetime < 200ms));
+    CHECK(join.summary(scope()).lacks.contains(source_id) == (lifetime < 200ms));
 }
 
 TEST_CASE_METHOD(Bench, "a doubt passes to a round, and ends with it") {
     facts.discovery.may_drop = true;
     match();
     run(300ms);
-    REQUIRE(settling.doubts().lacks.at(source_id).held == held);
+    REQUIRE(join.doubts().lacks.at(source_id).held == held);
     CHECK(search().reader.doubts.lacks.contains(source_id));
-    CHECK(settling.doubts().empty());
-    settling.end_round();
+    CHECK(join.doubts().empty());
+    join.end_round();
     CHECK(search().reader.doubts.empty());
 }
 
 TEST_CASE_METHOD(Bench, "the daemon serves in place of a silent writer") {
     match();
     now.mono += context.timing().writer_answer;
-    settling.step(scope());
+    join.step(scope());
     const RoundInput input = search();
     CHECK(input.shares.empty());
     CHECK_FALSE(input.writer(source_id).is_live);
@@ -112,54 +111,78 @@ TEST_CASE_METHOD(Bench, "a sample that the writer has announced is a gap of the 
 }
 
 TEST_CASE_METHOD(Bench,
-                 "a writer beside a remote reader is unheard after an outage until it answers") {
-    group.meta.contract.history = ContractHistory::keep_last;
+                 "a writer beside a remote reader is a gap after an outage, unless it answers") {
+    reader.rule.kind = GENERATE(OrderingRule::Kind::newest_only, OrderingRule::Kind::log);
+    const bool is_log = reader.rule.kind == OrderingRule::Kind::log;
+    group.meta.contract.history = is_log ? ContractHistory::keep_all : ContractHistory::keep_last;
+    reader.data.qos.history.kind = HistoryKind::keep_all;
     reader.location.is_local = false;
-    progress.note_arrivals(7, now.mono);
+    reader.location.host = "robot";
+    group.writers.at(source_id).location = reader.location;
     match();
     run(2s);
-    settling.on_reader_answered(scope(), Outage{now.mono - 1s});
+    join.on_contact(scope(), Outage{now.mono - 1s});
     const bool answers = GENERATE(false, true);
     if (answers) run(10ms);
-    end_writer();
-    CHECK(search().gaps.unheard_after == (answers ? 0 : 7));
+    now.mono += context.timing().writer_answer;
+    join.step(scope());
+    CHECK(search().gaps.values.empty() == (answers || is_log));
+}
+
+TEST_CASE_METHOD(Bench, "a writer's unheard end is a gap only for a reader that it can harm") {
+    group.meta.contract.history = ContractHistory::keep_last;
+    reader.created = now.mono - 2s;
+    facts.ends = {{.source = source_id, .last_heard = now.mono - 1s, .is_unheard = true}};
+    CHECK(search().gaps.values.size() == 1);
+    SECTION("the reader is newer") {
+        reader.created = now.mono;
+    }
+    SECTION("the reader has the client filter") {
+        const std::string_view mark = "durabilityd=orders;";
+        reader.data.qos.user_data.assign(mark.begin(), mark.end());
+    }
+    SECTION("the machine has rebooted since") {
+        facts.ends.front().is_of_earlier_boot = true;
+    }
+    CHECK(search().gaps.values.empty());
 }
 
 TEST_CASE_METHOD(Bench, "a short outage is reported if a writer may have dropped samples in it") {
-    facts.crosses_link = true;
+    reader.location.is_local = false;
+    reader.location.host = "robot";
     progress.note_arrivals(3, now.mono);
     match();
     run(2s);
     const bool has_written = GENERATE(false, true);
     if (has_written) progress.note_arrivals(5, now.mono);
-    settling.on_reader_answered(scope(),
-                                Outage{now.mono - 300ms, Reachability::Silence::short_outage});
-    CHECK(settling.assumption().empty() != has_written);
+    join.on_contact(scope(), Outage{now.mono - 300ms, Reachability::Silence::short_outage});
+    CHECK(join.assumption().empty() != has_written);
 }
 
-TEST_CASE_METHOD(Bench, "a goodbye while only the reader is silent keeps no value back") {
+TEST_CASE_METHOD(Bench,
+                 "a goodbye is a gap only if it has come with the end of the reader's outage") {
     group.meta.contract.history = ContractHistory::keep_last;
     reader.location.is_local = false;
-    progress.note_arrivals(7, now.mono);
-    match();
-    run(2s);
-    const Outage outage{now.mono};
-    settling.on_end(scope(), {&group, source_id, source_id, now.mono, true});
-    group.writers.clear();
-    now.mono += 3s;
-    settling.on_reader_answered(scope(), outage);
-    CHECK(search().gaps.unheard_after == 0);
+    reader.location.host = "robot";
+    const Duration ago = GENERATE(100ms, 3'000ms);
+    facts.ends = {{.source = source_id,
+                   .location = reader.location,
+                   .last_heard = now.mono - ago,
+                   .given_up = now.mono - ago,
+                   .has_exited = true}};
+    join.on_contact(scope(), Outage{now.mono - 4s});
+    CHECK(search().gaps.values.empty() == (ago > 1s));
 }
 
 TEST_CASE_METHOD(Bench, "crash cover trusts a live writer without a window") {
     group.policy.outlives = ServePolicy::Outlives::crash;
     match();
-    CHECK(settling.is_settled());
+    CHECK(join.is_over());
     const WriterShare share = search().shares.at(source_id);
     CHECK(share.history.contains(SequenceNumber{1}));
     CHECK(share.is_sent);
     end_writer();
-    CHECK(settling.doubts().empty());
+    CHECK(join.doubts().empty());
 }
 
 TEST_CASE_METHOD(Bench, "another daemon has no window, and an unrecorded writer cannot harm it") {
@@ -168,16 +191,18 @@ TEST_CASE_METHOD(Bench, "another daemon has no window, and an unrecorded writer 
     CHECK(search().gaps.has_unrecorded_writer);
     reader.daemon_run = 1;
     match();
-    CHECK(settling.is_settled());
+    CHECK(join.is_over());
     CHECK_FALSE(search().gaps.has_unrecorded_writer);
 }
 
-TEST_CASE_METHOD(Bench, "each decider has its own threshold for an outage") {
+TEST_CASE_METHOD(Bench, "each mode has its own threshold for an outage") {
     using enum Reachability::Silence;
     const auto counts = [this](Reachability::Silence silence) {
-        return scope().decider().outage({{}, now.mono, silence}).has_value();
+        return outage_of(group, reader, {{}, now.mono, silence}).has_value();
     };
     CHECK_FALSE(counts(none));
+    CHECK_FALSE(counts(short_outage));
+    reader.location.is_local = false;
     CHECK(counts(short_outage));
     reader.daemon_run = 1;
     CHECK(counts(none));
@@ -187,4 +212,4 @@ TEST_CASE_METHOD(Bench, "each decider has its own threshold for an outage") {
     CHECK(counts(unreachable));
 }
 
-}  // namespace settling_test
+}  // namespace join_test

@@ -19,11 +19,10 @@ constexpr Timing timing{2s};
 struct Story {
     bool may_drop{false};
     bool serves_history{true};
-    bool competes{false};
+    bool shows_end{false};  // of the window
     bool is_writer_new{false};
     bool is_trusted{false};
     bool is_between_hosts{false};
-    bool is_checked_twice{false};
     bool is_responsive{true};
     Duration probe_lost{never};
     Duration answers_from{};       // before that, the writer is silent
@@ -42,7 +41,7 @@ std::string text_of(const Doubts& doubts, Duration time) {
                             time / 1ms,
                             last == max_sequence_number ? "all" : std::to_string(last.value));
     }
-    return doubts.order.competing.empty() ? text : text + fmt::format("{} order; ", time / 1ms);
+    return text;
 }
 
 // Steps the pair only when it asks for that, or at an event.
@@ -54,12 +53,11 @@ std::string play(const Story& story) {
                .timeout = 1'300ms,
                .written = SequenceNumber{10},
                .may_drop = story.may_drop,
-               .competes = story.competes,
                .is_writer_new = story.is_writer_new,
                .is_trusted = story.is_trusted,
-               .is_between_hosts = story.is_between_hosts,
-               .is_checked_twice = story.is_checked_twice});
+               .is_between_hosts = story.is_between_hosts});
     std::string text;
+    bool has_settled = false;
     for (Duration time{}; time < 20s && time <= story.ends; time += 10ms) {
         const MonoTime now = start + time;
         const SequenceNumber last{10 + time / 100ms};
@@ -89,6 +87,9 @@ std::string play(const Story& story) {
             std::ignore = pair.step(known, timing, now, doubts);
         }
         text += text_of(doubts, time);
+        if (story.shows_end && !has_settled && pair.has_served())
+            text += fmt::format("{} settled; ", time / 1ms);
+        has_settled = pair.has_served();
     }
     CHECK_FALSE(pair.is_active());
     return text;
@@ -112,30 +113,27 @@ TEST_CASE("a pair settles, and leaves only the doubts that its window gives") {
         {"it keeps too little", {.may_drop = true}, "200 lacks 10; "},
         {"it sends no history, but holds unacknowledged samples",
          {.may_drop = true, .serves_history = false},
-         "200 lacks 12; 200 order; "},
+         "200 lacks 12; "},
         {"no evidence ends the window early",
          {.may_drop = true, .is_responsive = false},
          "200 lacks 10; 1000 lacks 18; 1300 lacks 21; "},
         {"the daemon is behind", {.may_drop = true, .received_from = 300ms}, "300 lacks 10; "},
-        {"its history competes", {.competes = true}, "200 order; "},
-        {"until the timeout", {.competes = true, .is_responsive = false}, "1300 order; "},
-        {"until a periodic HEARTBEAT",
-         {.competes = true, .is_checked_twice = true},
-         "200 order; 4200 order; "},
+        {"the window ends early", {.shows_end = true}, "200 settled; "},
+        {"until the timeout", {.shows_end = true, .is_responsive = false}, "1300 settled; "},
         {"a lost probe restarts the timeout",
-         {.competes = true, .probe_lost = 100ms},
-         "1400 order; "},
+         {.shows_end = true, .probe_lost = 100ms},
+         "1400 settled; "},
         {"not on one host once it has settled",
-         {.competes = true, .probe_lost = 500ms},
-         "200 order; "},
+         {.shows_end = true, .probe_lost = 500ms},
+         "200 settled; "},
         {"but between hosts",
-         {.competes = true, .is_between_hosts = true, .probe_lost = 500ms},
-         "200 order; 1800 order; "},
-        {"a silent writer returns", {.competes = true, .answers_from = 5s}, "5200 order; "},
+         {.may_drop = true, .is_between_hosts = true, .probe_lost = 500ms},
+         "200 lacks 10; 1300 lacks 21; 1800 lacks 26; "},
+        {"a silent writer returns", {.shows_end = true, .answers_from = 5s}, "5200 settled; "},
         {"only its process answers",
-         {.competes = true, .answers_from = never, .is_process_heard = true},
-         "2200 order; "},
-        {"it ends in the window", {.competes = true, .ends = 100ms}, "100 lacks all; 100 order; "},
+         {.shows_end = true, .answers_from = never, .is_process_heard = true},
+         "2200 settled; "},
+        {"it ends in the window", {.ends = 100ms}, "100 lacks all; "},
         {"the two may have matched before the daemon started",
          {.is_trusted = true, .ends = 100ms},
          ""},

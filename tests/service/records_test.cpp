@@ -96,9 +96,9 @@ TEST_CASE("what the readers of a process have had comes back as it was written")
     readers[one].come(5);
     readers[other].come(~0ULL - 1);
     readers[other].is_begun = true;
-    SeriesFilter series;
-    series.add(7);
-    readers[other].add_unordered(4, series);
+    readers[other].is_vetoed = true;
+    readers[other].reached = 9;
+    readers[other].join = {.lacks = {{Guid{}, 6}, {{prefix(5), EntityId{0x103}}, 2}}, .crossed_after = 4};
     readers[of_another_participant].come(100);
     readers[of_another_participant].miss_only({{3, 5}, {9, 9}});
     readers[of_another_participant].go(60);
@@ -135,12 +135,12 @@ TEST_CASE("what a reader has had and what it misses go together") {
     CHECK_FALSE(reader.is_everything());
     reader.come(30);
     CHECK(reader.is_everything());
-    // What was unconfirmed when it went is missing when it returns.
-    reader.add_unconfirmed({{Guid{}, 35}});
+    // What its join had in doubt when it went is missing when it returns.
+    reader.join.add_lack({}, 35);
     reader.go(40);
     reader.come(50);
     CHECK(reader.missing == ArrivalSet{{36, 50}});
-    CHECK(reader.unconfirmed.empty());
+    CHECK(reader.join.lacks.empty());
 }
 
 TEST_CASE("what was sent counts as acknowledged once it is not missing, also after a restart") {

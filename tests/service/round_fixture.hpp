@@ -113,7 +113,7 @@ struct Reader : RoundInput {
     }
     // The daemon could not get the writer's sample with that number.
     Reader without(std::uint8_t which, std::int64_t number) && {
-        gaps.missed.push_back({{source(which), SequenceNumber{number}}, {7}});
+        gaps.values.push_back({{source(which), SequenceNumber{number}}, {7}});
         return *this;
     }
 };

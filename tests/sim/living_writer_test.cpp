@@ -178,8 +178,9 @@ TEST_CASE("what a dead writer left is not withheld for a living one's newer samp
         const AppReader& reader =
             world.create_reader(world.start_application(vendor::eclipse), {.depth = depth});
         world.run(8s);
-        // A KEEP_LAST reader gets the newest value again, behind the older ones.
-        CHECK(reader.numbers_of(living.guid()) == (depth == 100 ? "1 2 2" : "1 2"));
+        // A KEEP_LAST reader gets the newest value again, behind the older ones. Here the daemon is
+        // faster than the live writer.
+        CHECK(reader.numbers_of(living.guid()) == (depth == 100 ? "2 1 2" : "1 2"));
         CHECK(reader.numbers_of(dead.guid()) == (depth == 1 ? "" : numbers(1, 3)));
     }
 }

@@ -145,6 +145,12 @@ std::int64_t ModelWriter::publish(Stored sample, Now now, rtps::Outbox& out) {
     return last_;
 }
 
+void ModelWriter::request_acknowledgments(Now now) {
+    ++last_;
+    for (auto& [reader, remote] : remotes_)
+        remote.due = now.mono;
+}
+
 void ModelWriter::match(const discovery::EndpointData& reader,
                         rtps::DestinationPtr destination,
                         Now now,

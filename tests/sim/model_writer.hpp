@@ -56,6 +56,8 @@ class ModelWriter {
     // Sends the change in the form of the writer's vendor. The history loses an unregistered
     // instance once every reader has acknowledged that.
     std::int64_t change(const InstanceChange& change, Now now, rtps::Outbox& out);
+    // Takes a sequence number without a sample, as OpenDDS does to wait for acknowledgments.
+    void request_acknowledgments(Now now);
     void assert_liveliness(rtps::Outbox& out);
     // Takes over the history and the numbers of an earlier writer.
     void restore(const ModelWriter& earlier);

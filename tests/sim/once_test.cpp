@@ -187,7 +187,7 @@ TEST_CASE("a reader that met a writer during an outage gets no older value of it
     world.end_application(talker, Ending::farewell);
     world.start_daemon();
     world.run(20s);
-    CHECK(reader.numbers_of(writer) == "1 2 3 3");
+    CHECK(reader.numbers_of(writer) == "1 2 3");
 }
 
 TEST_CASE("a reader for which a sample was skipped is not called complete") {

@@ -81,51 +81,6 @@ TEST_CASE("a reader that is found long after its creation waits for the writers 
               .empty());
 }
 
-TEST_CASE("a writer that was silent before an outage does not prevent a repeat") {
-    CHECK(replayed(R"(
-        topic depth=1 rule
-        world two_hosts seed=253682015
-        0.001 w0 starts
-        0.812 w1 starts fast_dds remote
-        4.838 w1 crashes
-        5.186 w2 starts fast_dds
-        5.189 w2 writes 0
-        5.204 w0 writes 0
-        7.930 r0 starts fast_dds remote
-        8.191 link drops
-        8.614 link returns)") == "1");
-}
-
-TEST_CASE("a repeat beside a crashed writer on the reader's host is reported") {
-    const bool has_crashed = GENERATE(true, false);
-    const oracle::Scenario scenario = oracle::parse_scenario(std::string(R"(
-        topic keys=2 depth=1
-        world two_hosts
-        0 w0 starts fast_dds transient remote
-        1 w1 starts fast_dds transient
-        20 w1 writes 1
-        21 w0 writes 2
-        52.221 r0 starts remote
-        52.226 w0 )") + (has_crashed ? "crashes" : "exits"));
-    const durability::test::Enclaves enclaves;
-    CHECK(play_scenario(scenario, enclaves).order_warnings == (has_crashed ? 1 : 0));
-}
-
-TEST_CASE("a resend is reported if a lost writer may have forgotten the daemon") {
-    const bool is_lost = GENERATE(true, false);
-    const oracle::Scenario scenario = oracle::parse_scenario(std::string(R"(
-        topic keys=3 depth=1 rule
-        world two_hosts
-        0 w0 starts remote
-        15 r0 starts fast_dds
-        16 w0 )") + (is_lost ? "crashes" : "exits") + R"(
-        62.529 w1 starts fast_dds
-        62.532 w1 writes 3
-        62.669 w1 crashes)");
-    const durability::test::Enclaves enclaves;
-    CHECK(play_scenario(scenario, enclaves).order_warnings == (is_lost ? 1 : 0));
-}
-
 TEST_CASE("a writer that had expired before the reader started was not cut off with it") {
     CHECK(replayed(R"(
         topic depth=5

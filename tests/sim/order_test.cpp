@@ -143,9 +143,7 @@ TEST_CASE("what another group of the topic retains replaces what is older") {
     CHECK(of(other, older) == history);
 }
 
-TEST_CASE("the newest value comes last when another writer is slow with its history") {
-    const Duration delay = GENERATE(0ms, 2'000ms, 3'500ms, 6'000ms);
-    CAPTURE(delay.count());
+TEST_CASE("the daemon does not correct the order of two live writers") {
     World world;
     world.use_hosts(1);
     world.start_daemon();
@@ -153,111 +151,17 @@ TEST_CASE("the newest value comes last when another writer is slow with its hist
     Application& quick = world.start_application(vendor::eclipse, Placement{});
     Application& listener = world.start_application(vendor::eclipse, Placement{});
     world.run(10s);
-    world.write_history(slow, 1, last_only);
-    const Guid newest = world.write_history(quick, 1, last_only).guid();
+    const Guid older = world.write_history(slow, 1, last_only).guid();
+    world.write_history(quick, 1, last_only);
     world.run(10s);
 
-    // Both applications keep answering the daemon's probes.
     world.part(slow, listener);
     const AppReader& reader = world.create_reader(listener, last_only);
-    world.run(delay);
-    world.rejoin(slow);
-    world.run(20s);
-    REQUIRE(reader.count() >= 2);
-    CHECK(is_of(reader.received.back(), newest));
-}
-
-TEST_CASE("a restart keeps the order check for a writer that has waited only for the daemon") {
-    const EndpointChoice table{.depth = 1, .keyed = true, .applies_depth = true};
-    EndpointChoice relying = table;
-    relying.user_data = "durabilityd=relies;";
-    World world;
-    world.use_hosts(1);
-    world.applications_describe_types = true;
-    world.config.default_contract = {};
-    world.start_daemon();
-    world.run(5s);
-    Application& listener = world.start_application(vendor::eclipse, Placement{});
-    Application& quick = world.start_application(vendor::eclipse, Placement{});
-    const AppReader& reader = world.create_reader(listener, table);
-    ModelWriter& newer = world.create_writer(quick, table);
-    world.run(10s);
-
-    Application& slow = world.start_application(vendor::eprosima, Placement{});
-    world.part(slow, listener);
-    ModelWriter& older = world.create_writer(slow, relying);
-    world.change(slow, older, {.key = 1});
-    world.run(2s);
-    world.change(quick, newer, {.key = 1});
-    world.run(100ms);
-    world.rejoin(slow);
-    REQUIRE(world.run_until([&] { return of(reader, older.guid()) == 1; }, 3s));
-    world.end_daemon(GENERATE(Ending::killed, Ending::stopped));
-    world.start_daemon();
-    world.run(30s);
-    CHECK(reader.received.back().id.writer == newer.guid());
-}
-
-TEST_CASE("the newest value comes last when a writer has waited only for the daemon") {
-    const bool shares_instance = GENERATE(true, false);
-    const int samples = GENERATE(0, 1, 2);
-    const std::optional<Ending> ending =
-        GENERATE(as<std::optional<Ending>>{}, std::nullopt, Ending::farewell, Ending::killed);
-    // The client headers add the mark with the first wait, after the writer's first announcement.
-    const bool is_marked_later = GENERATE(false, true);
-    CAPTURE(
-        shares_instance, samples, ending.has_value(), ending == Ending::killed, is_marked_later);
-    const EndpointChoice table{.depth = 1, .keyed = true, .applies_depth = true};
-    EndpointChoice relying = table;
-    relying.user_data = "durabilityd=relies;";
-    World world;
-    world.use_hosts(1);
-    world.applications_describe_types = true;
-    world.config.default_contract.history = ContractHistory::keep_last;
-    world.config.default_contract.depth = 1;
-    world.start_daemon();
-    Application& listener = world.start_application(vendor::eprosima, Placement{});
-    Application& quick = world.start_application(vendor::eprosima, Placement{});
-    const AppReader& reader = world.create_reader(listener, table);
-    ModelWriter& newer = world.create_writer(quick, table);
-    world.run(5s);
-    // No other writer has this instance, so its value is never repeated.
-    const SampleId untouched{newer.guid(), SequenceNumber{1}};
-    world.change(quick, newer, {.key = 9});
-    world.run(5s);
-
-    Application& slow = world.start_application(vendor::eprosima, Placement{});
-    world.part(slow, listener);
-    ModelWriter& older = world.create_writer(slow, is_marked_later ? table : relying);
-    const Guid older_guid = older.guid();
-    if (is_marked_later) {
-        world.run(50ms);
-        slow.change_writer(older, relying);
-    }
-    for (int key = 1; key <= samples; ++key)
-        world.change(slow, older, {.key = static_cast<std::uint8_t>(key), .value = 1});
-    REQUIRE(world.run_until_kept(older));
-    world.run(150ms);
-    world.change(quick, newer, {.key = static_cast<std::uint8_t>(shares_instance ? 1 : 3)});
     world.run(50ms);
     world.rejoin(slow);
-    REQUIRE(world.run_until([&] { return std::cmp_equal(of(reader, older_guid), samples); }, 3s));
-    if (ending) world.end_application(slow, *ending);
-    world.run(30s);
-
-    CHECK(std::ranges::count(reader.received, untouched, &Delivered::id) == 1);
-    const auto is_newer = [&](const Delivered& sample) {
-        return is_of(sample, newer.guid()) && sample.id != untouched;
-    };
-    const auto is_replaced = [&](const Delivered& sample) {
-        return sample.id == SampleId{older_guid, SequenceNumber{1}};
-    };
-    const bool is_reordered = shares_instance && samples > 0;
-    CHECK(std::ranges::count_if(reader.received, is_newer) == (is_reordered ? 2 : 1));
-    if (is_reordered) {
-        const auto replaced = std::ranges::find_if(reader.received, is_replaced);
-        CHECK(std::any_of(replaced, reader.received.end(), is_newer));
-    }
+    world.run(20s);
+    REQUIRE(reader.count() == 2);
+    CHECK(is_of(reader.received.back(), older));
 }
 
 TEST_CASE("where limits count for each writer, the samples of one replace none of another") {

@@ -109,6 +109,52 @@ TEST_CASE("a KEEP_ALL writer with unannounced limits is not trusted to hold its 
     CHECK(reader.received.back().id.number.value == 4);
 }
 
+TEST_CASE("a latched KEEP_ALL writer asks for a log, also of what its own limit has dropped") {
+    const VendorId readers = GENERATE(vendor::eprosima, vendor::eclipse);
+    World world;
+    world.applications_describe_types = true;
+    world.config.topics.front().contract = {};
+    world.start_daemon();
+    EndpointChoice log = with_history({.keyed = true}, {HistoryKind::keep_all, 1});
+    log.depth = 2;
+    Application& talker = world.start_application(vendor::eprosima);
+    ModelWriter& writer = world.create_writer(talker, log);
+    world.run(1s);
+    for (const int key : {1, 2, 2, 2, 2}) {
+        world.change(talker, writer, {static_cast<std::uint8_t>(key)});
+        world.run(100ms);
+    }
+    world.run(10s);
+    const AppReader& reader =
+        world.create_reader(world.start_application(readers), {.keyed = true});
+    world.run(10s);
+    std::set<std::int64_t> got;
+    for (const Delivered& sample : reader.received)
+        got.insert(sample.id.number.value);
+    CHECK(got == std::set<std::int64_t>{1, 2, 3, 4, 5});
+}
+
+TEST_CASE("the number that OpenDDS takes to wait for acknowledgments is no gap") {
+    const VendorId readers = GENERATE(vendor::opendds, vendor::eclipse);
+    const Duration pause = GENERATE(0s, 5s);
+    CAPTURE(readers.value, pause.count());
+    World world;
+    world.config.topics.front().contract.history = ContractHistory::keep_last;
+    world.config.topics.front().contract.depth = 1;
+    world.start_daemon();
+    Application& talker = world.start_application(vendor::opendds);
+    ModelWriter& writer = world.create_writer(talker, {});
+    world.run(20s);
+    say(world, talker, writer, 7, 7);
+    writer.request_acknowledgments(world.now());
+    REQUIRE(world.run_until([&] { return writer.all_acknowledged(); }, 5s));
+    world.end_application(talker, Ending::killed);
+    world.run(pause);
+    const AppReader& reader = world.create_reader(world.start_application(readers), {.depth = 1});
+    world.run(30s);
+    CHECK(values_of(reader) == std::vector{7});
+}
+
 TEST_CASE(
     "a reader of another vendor gets the history beside a live writer, and ends with the newest") {
     const VendorId readers = GENERATE(vendor::rti, vendor::opendds, dust_dds, unlisted);

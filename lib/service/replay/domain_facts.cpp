@@ -73,7 +73,7 @@ bool is_foreign(const ServedGroup& group, const Publisher& publisher, const Late
 }
 
 // The timestamp of its announcement tells the reader's age, unless another host's clock is wrong.
-// A reader that seems older than it is loses values to missed samples, so a great age is
+// A reader that seems older than it is loses values to the veto, so a great age is
 // distrusted.
 Duration age_of(const discovery::EndpointData& reader, WallTime now) {
     constexpr Duration longest_outage = std::chrono::minutes{10};

@@ -1,4 +1,4 @@
-// Collects the input of a round from the reader's progress, its settling windows and the domain.
+// Collects the input of a round from the reader's progress, its join and the domain.
 #pragma once
 
 #include "service/replay/delivery_facts.hpp"
@@ -8,7 +8,7 @@
 
 namespace durability::service {
 
-// `samples_taken`: see Reordering.
+// Call Join::begin_search() first. `samples_taken`: see Reordering. Changes nothing.
 [[nodiscard]] RoundInput build_round_input(const ReaderScope& scope,
                                            const Progress& progress,
                                            std::uint64_t samples_taken,

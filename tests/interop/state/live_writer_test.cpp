@@ -77,5 +77,23 @@ TEST_CASE("late readers get the last 100 samples beside a PERSISTENT writer at 5
     world.stop_daemon();
 }
 
+TEST_CASE("a late reader gets the whole log of a Fast DDS writer that announces KEEP_ALL",
+          "[.announced_depth]") {
+    World world("  - { topic: orders, serve: transient_local }\n");
+    world.start_daemon();
+    const Peer writer =
+        publish(world,
+                Vendor::fastdds,
+                Words{"--topic", "orders", "--type", "keyed", "--ops", "w1 6*w2"} +
+                    Words{"--durability", "transient_local", "--instance-limit", "2"});
+    for (const Vendor vendor : both_vendors) {
+        const Peer reader = join(world, vendor, "orders", {"--type", "keyed"});
+        await_value(*reader, 1, 1);
+        const Values values = leave_when_served(world, *reader, "orders").values.at(2);
+        CAPTURE(name(vendor), values);
+        CHECK(std::set(values.begin(), values.end()) == std::set<std::uint32_t>{2, 3, 4, 5, 6, 7});
+    }
+}
+
 }  // namespace
 }  // namespace durability::interop::state::live_writer_test

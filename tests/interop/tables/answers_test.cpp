@@ -96,6 +96,29 @@ TEST_CASE("a reader whose QoS does not match the stored samples is not told that
     CHECK(read(world, vendor, {}) == "0-1=2");
 }
 
+TEST_CASE("a reader's wait does not succeed with the value of a standby") {
+    const std::string form = GENERATE("plain", "latched");
+    CAPTURE(form);
+    World world(keep_rule);
+    world.start_daemon();
+    TableProgram owner(world, cyclone, "writer", {"exclusive", "owner", form});
+    TableProgram standby(world, cyclone, "writer", {"exclusive", form});
+    REQUIRE(owner.edit({"write 0 1 1"}) == "ok");
+    REQUIRE(standby.edit({"write 0 1 2"}) == "ok");
+    for (int round = 0; round < 3; ++round) {
+        TableProgram reader(world, cyclone, "reader", {"exclusive"});
+        // Without a history, the owner has no instance at the reader until it writes again.
+        if (form == "plain") {
+            REQUIRE(test::wait_until(
+                [&] { return standby.ask("write 0 1 2") == "ok" && reader.ask("table") == "0=2"; },
+                patience));
+            CHECK(reader.ask("history 1500") == "timeout");
+            REQUIRE(owner.edit({"write 0 1 1"}) == "ok");
+        }
+        CHECK(reader.read() == "0=1");
+    }
+}
+
 TEST_CASE("a reader that rejects a row has no history") {
     const Vendor vendor = GENERATE(from_range(both_vendors));
     CAPTURE(name(vendor));

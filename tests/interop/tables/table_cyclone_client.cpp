@@ -32,6 +32,7 @@ class CycloneTable {
     void create_writer() {
         const Qos qos = common_qos(!has("latched"));
         dds_qset_writer_data_lifecycle(qos.get(), false);
+        if (has("exclusive")) dds_qset_ownership_strength(qos.get(), has("owner") ? 20 : 10);
         if (has("depth_5"))
             dds_qset_durability_service(qos.get(), 0, DDS_HISTORY_KEEP_LAST, 5, -1, -1, -1);
         durability_service_init(&service_, dds_create_writer(node_, topic_, qos.get(), nullptr));

@@ -6,6 +6,7 @@
 //   deadline, exclusive, liveliness, by_source, partition     policies of both endpoints
 //   latched        the writer is TRANSIENT_LOCAL, as that of Fast DDS always is
 //   depth_5        the writer's DURABILITY_SERVICE
+//   owner          Cyclone DDS: an exclusive writer is stronger than one without this
 //   key_hashes     Cyclone DDS sends them
 //   persistent     the reader requests that
 //   ten_rows       the reader has max_instances 10, the default of Fast DDS
