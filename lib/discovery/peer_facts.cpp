@@ -28,7 +28,7 @@ PeerFacts peer_facts(VendorId vendor) {
     if (vendor == vendor::own) facts.names_one_address = true;
     if (vendor == vendor::opendds) {
         facts.ignores_coherent_sets = true;  // not over RTPS
-        facts.takes_repeats = facts.has_placeholder_locator = true;
+        facts.takes_repeats = facts.has_placeholder_locator = facts.numbers_requests = true;
     }
     if (vendor == vendor::dust_dds || vendor == vendor::rust_dds) facts.announces_first_held = true;
     return facts;
@@ -47,7 +47,7 @@ std::optional<DurabilityServiceQos> requested_retention(VendorId vendor,
         return offered.durability_service;
     // At a resource limit that it does not announce, a KEEP_ALL writer drops its oldest sample. A
     // KEEP_ALL contract would reject the newest. This is the default limit of Fast DDS.
-    constexpr History longest{HistoryKind::keep_last, 5'000};
+    constexpr History longest{HistoryKind::keep_last, depth_of_keep_all};
     service.history = offered.history.kind == HistoryKind::keep_all ? longest : offered.history;
     return service;
 }

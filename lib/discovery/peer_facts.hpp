@@ -52,6 +52,8 @@ struct PeerFacts {
     bool evicts_by_timestamp{false};
     // A reader forgets the dispose of an instance of which it has had no value.
     bool drops_unknown_disposes{false};
+    // A writer that waits for acknowledgments takes a sequence number, and fills it with a GAP (5.5).
+    bool numbers_requests{false};
     // Another announcement of an endpoint with several addresses can crash the process (1.3).
     bool needs_single_locator{false};
 };
@@ -60,6 +62,9 @@ struct PeerFacts {
 
 // The first number that a writer is certain to hold if its HEARTBEAT has that range.
 [[nodiscard]] SequenceNumber first_held(VendorId vendor, SequenceRange announced);
+
+// The depth that stands for the KEEP_ALL of a TRANSIENT_LOCAL writer; see requested_retention().
+inline constexpr std::int32_t depth_of_keep_all = 5'000;
 
 // What a writer asks a service to keep: its DURABILITY_SERVICE. If that names no history, a
 // TRANSIENT_LOCAL writer asks for the history that it gives late readers itself (4.1).

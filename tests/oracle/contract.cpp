@@ -153,8 +153,11 @@ Cause why_harmed(const Model& model, std::size_t reader, const Sample& older, st
         if (is_unheard_writer(model, reader, newer, older.at)) return Cause::unheard_writer;
         if (is_lost_unnoticed(model, reader, newer)) return Cause::short_outage;
     }
-    if (has_fault_in_join(model, older, newer)) return Cause::fault_in_join;
     const Reader& qos = model.scenario.readers[reader];
+    // The daemon has not heard that the writer reaches other hosts.
+    if (qos.is_remote != model.writer_of(newer).is_remote && model.may_seem_confined(newer))
+        return Cause::unheard_writer;
+    if (has_fault_in_join(model, older, newer)) return Cause::fault_in_join;
     const bool is_log = model.scenario.topic.depth == keep_all && qos.depth == keep_all;
     return is_log && may_have_gap(model, reader) ? Cause::log_without_veto : Cause::none;
 }

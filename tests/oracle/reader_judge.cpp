@@ -556,6 +556,10 @@ class ReaderJudge {
         if (model_.may_seem_replaced(newer)) return Cause::received_in_that_order;
         if (may_seem_out_of_reach(newer)) return Cause::seemed_confined;
         if (!has(newer)) return why_lacking(newer);
+        // The reader has disposed the instance itself, when the writer's lease expired.
+        if (last && last->is_write_dispose && last->operation == newer && is_sent_directly(newer) &&
+            model_.may_dispose_at_end(index_, newer, last->at))
+            return Cause::lost_by_writer;
         if (last && is_left_to_writers(*last, newer)) return Cause::writers_crossed;
         return may_be_vetoed() ? Cause::vetoed : Cause::none;
     }
@@ -567,7 +571,8 @@ class ReaderJudge {
             std::max(record_.started, model_.record_of_writer(last.operation).life.from);
         return may_be_direct(last) &&
                (may_be_direct({.operation = newer, .sender = Sender::unknown}) ||
-                is_sent_directly(newer) || last.at > met + delivery_time || met > record_.started);
+                is_sent_directly(newer) || last.at > met + delivery_time || met > record_.started ||
+                model_.has_outage({met, met + 1s}));
     }
 
     // Whether the instance's state at the reader can be from a writer itself, which then outranks
@@ -645,7 +650,8 @@ class ReaderJudge {
         if (reader_.is_remote == writer.is_remote) return false;
         return std::ranges::any_of(model_.outcome.link_down, [&](const Period& down) {
             const auto hides = [&](const Period& off) {
-                return off.from < down.from + 1s && down.to <= off.to + 500ms;
+                return (writer.is_remote || off.from < down.from + 1s) && off.from < down.to &&
+                       down.to <= off.to + 500ms;
             };
             return record_.started < down.from && down.from <= time &&
                    time < down.to + time_to_rediscover &&
@@ -710,7 +716,8 @@ class ReaderJudge {
             return Cause::shared_position;
         if (is_hindered_by_sibling(operation) || is_resend_hindered_by_sibling(operation))
             return Cause::shared_position;
-        return !announces_log() && may_be_vetoed() ? Cause::vetoed : Cause::none;
+        const bool has_siblings = !model_.siblings_of(index_, operation, never).empty();
+        return (!announces_log() || has_siblings) && may_be_vetoed() ? Cause::vetoed : Cause::none;
     }
 
     [[nodiscard]] bool may_be_vetoed() const {

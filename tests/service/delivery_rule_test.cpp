@@ -119,7 +119,7 @@ TEST_CASE("a verdict that depends on other samples has its exceptions") {
         {"a live writer may still send a newer value that it has unregistered",
          Verdict::superseded,
          [](Reader& r, Samples& s) {
-             r = std::move(r).writer_sends(2, 1, 9);
+             r = std::move(r).writer_sends(2, 1, 9).with(2, {.is_heard = true});
              r.rule.kind = Kind::newest_only;
              s.back().is_left = true;
          }},
@@ -421,7 +421,7 @@ TEST_CASE("a newer value supersedes an older one") {
         bool is_crash_cover;
         Verdict verdict;
     };
-    const WriterState live{.is_live = true, .heard_after = 0};
+    const WriterState live{.is_live = true, .is_heard = true};
     const Row rows[] = {
         {"a live writer's newer value", Stored(6, 2, 1).at(200), live, false, Verdict::superseded},
         {"with a clock that is behind", Stored(6, 2, 1).at(1), live, false, Verdict::superseded},
@@ -523,7 +523,7 @@ TEST_CASE("a round that accepts runs decides on them as on their samples") {
         REQUIRE(in_runs.withheld == singly.withheld);
         REQUIRE(in_runs.promised == singly.promised);
         REQUIRE(in_runs.resent == singly.resent);
-        REQUIRE(in_runs.unordered_after == singly.unordered_after);
+        REQUIRE(in_runs.crossed_after == singly.crossed_after);
     }
     CHECK(accepted > 400);
 }

@@ -57,9 +57,13 @@ struct Bench : test::ServiceContext {
     }
     // The writer publishes and ends while the reader is unreachable.
     void miss_a_sample() {
+        const MonoTime since = now.mono;
+        progress.note_arrivals(1, since);
+        now.mono += 1s;
+        progress.note_arrivals(2, now.mono);
         stored.push_back({2, {source_id, SequenceNumber{2}}});
         delivery.on_writer_ended({&group, source_id, source_id, now.mono}, now.mono);
-        delivery.on_reader_answered(reader_id, Outage{now.mono}, now.mono);
+        delivery.on_reader_answered(reader_id, Outage{since}, now.mono);
         now.mono += 5s;
         run();
     }

@@ -115,6 +115,7 @@ TEST_CASE_METHOD(Bench,
     reader.rule.kind = GENERATE(OrderingRule::Kind::newest_only, OrderingRule::Kind::log);
     const bool is_log = reader.rule.kind == OrderingRule::Kind::log;
     group.meta.contract.history = is_log ? ContractHistory::keep_all : ContractHistory::keep_last;
+    group.meta.key.durability = DurabilityKind::transient;
     reader.data.qos.history.kind = HistoryKind::keep_all;
     reader.location.is_local = false;
     reader.location.host = "robot";

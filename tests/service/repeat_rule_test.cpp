@@ -19,36 +19,24 @@ struct Scene {
     }
     WriterShare& share() { return input.shares[source(2)]; }
     Reordering& order() { return input.reader.doubts.order; }
-    void forget_sent() {
-        order().unknown_after = 5;
-        order().series.add(store::unkeyed_instance);
-    }
 };
 
 // The three reasons for a repeat, as letters: the daemon has Sent the older value, it is Unknown
-// what the daemon has sent, and writer 1 has sent its History.
+// what the daemon has sent, and writer 1 has sent its History behind the daemon's value.
 std::string reasons_that_repeat(void (*change)(Scene&)) {
     std::string reasons;
     for (const char reason : {'S', 'U', 'H'}) {
         Scene scene;
         if (reason == 'S') scene.order().sent = {{store::unkeyed_instance, scene.stored.front()}};
-        if (reason == 'U') scene.forget_sent();
-        if (reason == 'H') scene.order().competing = {source(1)};
+        if (reason == 'U') scene.order().unknown_after = 5;
+        if (reason == 'H') {
+            scene.order().histories = {source(1)};
+            scene.input.reader.acknowledged = {{12, 12}};
+        }
         change(scene);
         if (scene.input.search(scene.stored).repeats.contains(12)) reasons += reason;
     }
     return reasons;
-}
-
-TEST_CASE("a repeat that a restart and a failed link have prevented is reported") {
-    Scene scene;
-    scene.input.gaps = {.unheard_after = 12, .is_behind_link = true};
-    scene.forget_sent();
-    const bool is_interrupted = GENERATE(true, false);
-    scene.order().unknown_through = is_interrupted ? 12 : 11;
-    const Decision decision = scene.input.search(scene.stored);
-    CHECK(decision.repeats.empty());
-    CHECK(decision.unverified.has_value() == is_interrupted);
 }
 
 TEST_CASE("each reason for a repeat has its exceptions") {
@@ -77,7 +65,7 @@ TEST_CASE("each reason for a repeat has its exceptions") {
          "",
          [](Scene& s) { s.input.writers[source(2)] = {.is_withheld = true}; }},
         {"the value was written after the probe",
-         "",
+         "H",
          [](Scene& s) { s.share().fence = SequenceNumber{1}; }},
         {"its writer owns the instance", "", [](Scene& s) { s.share().outranks_daemon = true; }},
         {"the reader orders by timestamp",
@@ -86,35 +74,22 @@ TEST_CASE("each reason for a repeat has its exceptions") {
         {"the reader has forgotten the timestamp with the instance",
          "SUH",
          [](Scene& s) { s.input.rule.by_source_timestamp = s.stored.back().is_left = true; }},
-        {"the daemon has missed a later sample",
-         "S",
-         [](Scene& s) { s.input = std::move(s.input).without(2, 3); }},
-        {"the daemon has overwritten the missed sample itself",
-         "SU",
-         [](Scene& s) {
-             s.input = std::move(s.input).without(2, 3);
-             s.order().replayed = {store::unkeyed_instance};
-         }},
-        {"a writer has ended unseen", "SU", [](Scene& s) { s.input.gaps.unheard_after = 12; }},
-        {"that writer was behind the reader's link",
-         "S",
-         [](Scene& s) { s.input.gaps = {.unheard_after = 12, .is_behind_link = true}; }},
+        {"the store has a gap", "", [](Scene& s) { s.input = std::move(s.input).without(2, 3); }},
         {"timestamps and arrivals disagree",
-         "SU",
+         "",
          [](Scene& s) {
              s.stored.back().source_timestamp = {50, 0};
+             s.input.gaps.doubts_arrivals = true;
+             s.input.reader.created = {};
          }},
+        {"the history has followed another live writer's value",
+         "SU",
+         [](Scene& s) { s.input.reader.acknowledged = {}; }},
         {"one remote clock decides against the arrivals",
          "SUH",
          [](Scene& s) {
              s.stored = {Stored(12, 2, 2).at(200), Stored(13, 1, 1).at(100)};
              s.input.writers[source(1)].host = s.input.writers[source(2)].host = 1;
-         }},
-        {"the daemon has disposed a log's instance for a writer that is back",
-         "U",
-         [](Scene& s) {
-             s.input.rule.kind = Kind::log;
-             s.order().has_false_disposes = true;
          }},
         {"each writer has a part of its own",
          "U",

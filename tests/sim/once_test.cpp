@@ -190,6 +190,27 @@ TEST_CASE("a reader that met a writer during an outage gets no older value of it
     CHECK(reader.numbers_of(writer) == "1 2 3");
 }
 
+TEST_CASE("a busy reader gets no duplicate of a new writer that has waited before it wrote") {
+    const VendorId vendor = GENERATE(vendor::eprosima, vendor::eclipse);
+    const Duration pause = GENERATE(100ms, 500ms);
+    CAPTURE(vendor.value, pause.count());
+    OneHost world(1);
+    Application& listener = world.start(vendor);
+    const AppReader& reader = world.create_reader(listener, {});
+    world.run(8s);
+    ModelWriter& writer = world.create_writer(world.start(vendor::eclipse),
+                                              {.durability = DurabilityKind::transient});
+    world.run(pause / 5);
+    // The reader misses some of the daemon's probes.
+    world.cut(listener);
+    world.run(3 * pause / 5);
+    world.restore(listener);
+    world.run(pause / 5);
+    world.write(writer, 1);
+    world.run(20s);
+    CHECK(reader.numbers_of(writer.guid()) == (pause < 450ms ? "1 1" : "1"));
+}
+
 TEST_CASE("a reader for which a sample was skipped is not called complete") {
     OneHost world(10);
     Application& talker = world.start(vendor::eclipse);

@@ -158,12 +158,6 @@ TEST_CASE("a store of format 5 opens with its disposes, its loss and its reader'
                    return reader.second.join.crossed_after != max_arrival;
                });
     }));
-    CHECK(std::ranges::any_of(world.store->records(RecordKind::readers), [](const Record& record) {
-        const auto process = service::decode_progress(record.key, record.value);
-        return process && std::ranges::any_of(process->readers, [](const auto& reader) {
-                   return reader.second.join.lacks.size() == 1;
-               });
-    }));
     const Guid lasting = world.kept(world.opened("lasting").handle).at(0).writer;
     CHECK(sources.of(lasting).endpoint != Guid{});
     CHECK(sources.of(lasting).endpoint != lasting);

@@ -216,8 +216,10 @@ void Recorder::skip(ServedGroup& group,
     if (loss) losses_.add(group, source, *loss, skipped.later_samples(), now);
     if (is_reported) losses_.report_lost(group, source, numbers, now);
     // A writer drops a sample for its depth only when it has a later one of the instance.
+    const bool is_request =
+        skipped.is_gap && discovery::peer_facts(source.data.vendor).numbers_requests;
     const bool is_unreplaced =
-        (loss && loss->cause == Loss::Cause::before_match) || last == range.number;
+        (loss && loss->cause == Loss::Cause::before_match) || (last == range.number && !is_request);
     if (is_unreplaced && !range.too_large && !group.is_outranked(source) &&
         !group.policy.is_cover())
         group.gaps.add({{source.source, range.number}, noticed, source.location});
@@ -338,7 +340,8 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
     if (sample.meta.lifecycle == Lifecycle::unregister ||
         sample.meta.lifecycle == Lifecycle::dispose_unregister) {
         // A writer also drops the samples of an instance that it unregisters, with no replacement.
-        if (source.last_skipped > source.last_unregister && !group.is_outranked(source))
+        if (source.last_skipped > source.last_unregister && !group.is_outranked(source) &&
+            discovery::peer_facts(source.data.vendor).drops_unregistered)
             group.gaps.add(
                 {{source.source, source.last_skipped}, source.skipped_at, source.location});
         source.last_unregister = sample.number;

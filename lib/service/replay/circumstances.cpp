@@ -203,7 +203,7 @@ Circumstances circumstances_of(const ReaderScope& scope, std::uint64_t samples_t
         result.new_writers_until = announcements_until(scope);
     const bool ends_with_newest =
         keeps_last(reader) && (is_resend || reader.was_cut_off || reader.is_found_late());
-    const bool awaits_links = (sends_value || ends_with_newest) && order.sent.empty();
+    const bool awaits_links = (sends_value || ends_with_newest) && !order.is_urgent;
     if (awaits_links) result.returning_until = std::max(result.returning_until, link_until(scope));
     // Such a resend, and the first round of crash cover, also wait for the writers' links.
     if (is_resend ? awaits_links : may_be_outdated && group.policy.is_cover())
@@ -228,7 +228,7 @@ MonoTime probe_until(const ReaderScope& scope) {
     const bool may_overwrite =
         wants_newest(scope.group, reader) || (keeps_last(reader) && reader.request.is_resend_only);
     if (reader.location.is_on_this_machine() || !may_overwrite ||
-        !reader.join.round_doubts().order.sent.empty())
+        reader.join.round_doubts().order.is_urgent)
         return MonoTime::min();
     const MonoTime heard = scope.facts.last_heard(reader);
     if (reader.link_asked == MonoTime::min())

@@ -562,8 +562,10 @@ void Delivery::on_writer_unconfined(const Guid& source, MonoTime now) {
             std::ranges::none_of(facts_.competing_groups(group_, reader), has_source))
             continue;
         reader.join.on_unconfined(scope(reader, now));
-        if (has_windows(group_, reader) && !reader.was_served_before())
-            reader.join.add_lack(source, 0, resend_after_move);
+        const auto skipped = reader.foreign.extract(source);
+        if (has_windows(group_, reader) && (skipped || !reader.was_served_before()))
+            reader.join.add_lack(
+                source, reader.was_served_before() ? skipped.mapped() : 0, resend_after_move);
         // The source's values may outdate the operations that the round has deferred.
         if (reader.state != State::monitoring || reader.decision.deferred.empty()) continue;
         decide_again(reader, resend_after_move, now);

@@ -176,7 +176,8 @@ bool Delivery::is_left_to_other(LateReader& reader, MonoTime now) {
     // Each daemon may have samples that another one lacks.
     if (reader.is_daemon() || reader.asked || (known != nullptr && known->is_begun)) return false;
     // Nor can another daemon correct the order of what this one has sent with another group.
-    if (!reader.join.round_doubts().order.sent.empty()) return false;
+    if (!reader.join.round_doubts().order.sent.empty() || !reader.join.doubts().order.sent.empty())
+        return false;
     const Precedence precedence = facts_.precedence(group_, reader, now);
     if (precedence.owner != unknown_prefix) reader.left_to = precedence.owner;
     for (const GuidPrefix& daemon : precedence.probes)
@@ -403,6 +404,7 @@ void Delivery::end_deciding(LateReader& reader, Now now) {
             is_settled ? MonoTime::max() : after(now.mono, Timing::endpoint_discovery));
     }
     reader.withheld.merge(decision.withheld);
+    reader.foreign.merge(decision.foreign);
     for (const LateSamples late = std::exchange(decision.late, {});
          const auto& [id, arrival, successor] : late.all())
         context_.history_order.add_late(id, arrival, successor);

@@ -371,6 +371,11 @@ Window DomainFacts::window(const SourceWriter& writer, const LateReader& reader)
                            after(reader.created, Timing::host_answer) < reader.appeared);
     const bool may_follow_outage = is_older && reader.entry != LateReader::Entry::stayed &&
                                    !discovery::have_same_host(writer.location, reader.location);
+    // On one host nothing is lost, and Cyclone DDS meets the processes that are there at once.
+    if (window.is_writer_new && !window.is_between_hosts && writer.data.vendor == vendor::eclipse &&
+        !relies_on_service && !has_just_started(reader) &&
+        !from_.writers.participants().own().is_secured)
+        window.matched_by = after(window.since, Timing::first_repair + Timing::probe_answer);
     window.if_responsive = time_to_settle(window, writer, reader);
     if (is_back)
         window.if_responsive = std::max(window.if_responsive,

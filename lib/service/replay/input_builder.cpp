@@ -116,6 +116,15 @@ void add_windows(const ReaderScope& scope, RoundInput& input) {
     }
 }
 
+// In its first round, a reader may get older values from another group of the topic too.
+bool may_get_older_values(const ReaderScope& scope, const RoundInput& input) {
+    const auto sends_older = [&](const ServedGroup* group) {
+        return !ordering_for(*group, scope.reader).drops_older();
+    };
+    return !input.rule.drops_older() ||
+           (!input.is_resend_only && std::ranges::any_of(scope.competing_groups(), sends_older));
+}
+
 StoreGaps gaps_for(const ReaderScope& scope, WallTime now) {
     const LateReader& reader = scope.reader;
     StoreGaps gaps{.values = gaps_of(scope, now)};
@@ -207,8 +216,8 @@ RoundInput build_round_input(const ReaderScope& scope,
     add_answers(scope, input);
     add_windows(scope, input);
     add_request(scope, input);
-    input.ends_with_newest =
-        !input.rule.drops_older() && reader.needs_repeats() && input.reader.has_other_input;
+    input.ends_with_newest = may_get_older_values(scope, input) && reader.needs_repeats() &&
+                             input.reader.has_other_input;
     return input;
 }
 

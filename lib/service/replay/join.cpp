@@ -266,8 +266,8 @@ void Join::on_sent(const LateReader& sender,
     const RoundInput& input = round.input();
     Reordering& order = doubts_.order;
     if (round.value_of(value).is_dispose) disposers_.insert(value.id.writer);
-    if (order.sent.empty()) {
-        order.samples_taken = input.samples_taken;
+    if (!std::exchange(order.is_urgent, true)) {
+        if (order.sent.empty()) order.samples_taken = input.samples_taken;
         for (const auto& [writer, pair] : pairs_) {
             if (pair.is_delivering()) delivering_.insert(writer);
         }

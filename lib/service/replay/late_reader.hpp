@@ -103,6 +103,7 @@ struct LateReader {
     ArrivalSet orphaned;               // of decision.promised, what ended writers left
     ArrivalSet deferred;               // of decision.deferred, what is left to the next round
     std::map<Guid, Arrival> withheld;  // see Decision::withheld; over all decisions
+    std::map<Guid, Arrival> foreign;   // likewise
     bool has_decided{false};
     bool lacks_unreadable{false};  // it has got a GAP for a sample that the store could not read
     bool may_get_dispose{false};   // see Round::is_write_dispose()

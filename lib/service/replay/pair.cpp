@@ -149,6 +149,8 @@ void Pair::conclude(const WriterEvidence& known, MonoTime now, Doubts& doubts) {
         due_ = after(now, std::max(Timing::probe_answer, (now - probed_) / 2));
         return;
     }
+    if (known.first_written > window_.matched_by && known.first_written != MonoTime::max())
+        window_.may_drop = false;
     add_dropped(held_, doubts);
     if (const MonoTime end = end_of(window_, known); probed_ < end) {
         phase_ = Phase::open;

@@ -52,8 +52,10 @@ struct Window {
     MonoTime since{};
     Duration if_responsive{};
     Duration timeout{};
-    Arrival after{0};              // the reader needs no earlier sample of the writer
-    SequenceNumber written{};      // the writer had got this far before `since`
+    Arrival after{0};          // the reader needs no earlier sample of the writer
+    SequenceNumber written{};  // the writer had got this far before `since`
+    // A writer whose first sample is later has matched the reader, whatever the probes show.
+    MonoTime matched_by{MonoTime::max()};
     bool may_drop{false};          // the writer may drop samples that the reader needs
     bool is_outage{false};         // the two were matched, and the reader was unreachable
     bool is_writer_new{false};     // the reader was there first

@@ -362,6 +362,8 @@ bool PayloadFetcher::screen(const Target& to, const Stored& sample, Outgoing& re
     const ServedGroup& group = delivery.group();
     const Round& round = reader.round;
     const Guid& source = sample.meta.id.writer;
+    invariant(reader.wants_history() && reader.has_replay,
+              "the daemon sends only in a durable reader's join");
     // A member of a coherent set has instance 0, which nothing outdates: a set is sent whole.
     const store::ListedSample listed = listed_of(sample, replay.instance);
     const bool is_outdated = round.is_outdated(listed, comes_last(listed, round));

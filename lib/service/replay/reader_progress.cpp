@@ -219,6 +219,13 @@ bool ReaderProgress::has_readers(EntityId writer) const {
                                [](const auto& entry) { return !entry.second.readers.empty(); });
 }
 
+bool ReaderProgress::has_absent_readers(EntityId writer) const {
+    const auto is_absent = [](const auto& reader) { return !reader.second.is_there(); };
+    return std::ranges::any_of(of_writer(processes_, writer), [&](const auto& entry) {
+        return std::ranges::any_of(entry.second.readers, is_absent);
+    });
+}
+
 void ReaderProgress::forget_writer(EntityId writer) {
     while (!of_writer(processes_, writer).empty())
         erase(of_writer(processes_, writer).begin()->first);

@@ -85,6 +85,7 @@ class ReaderProgress {
     void copy_writer(EntityId from, EntityId to);
     void forget_numbers(EntityId writer);
     [[nodiscard]] bool has_readers(EntityId writer) const;
+    [[nodiscard]] bool has_absent_readers(EntityId writer) const;
     void forget_writer(EntityId writer);
 
   private:

@@ -52,6 +52,11 @@ void Replay::withdraw(ServedGroup& group, Now now) {
 
 bool Replay::guards_readers(const ServedGroup& group, MonoTime now) const {
     const EntityId writer = group.replay.guid.entity;
+    // A writer that has vanished may be behind a failed link, together with a reader.
+    const auto has_vanished = [](const WriterEnds::Entry& entry) { return !entry.end.has_exited; };
+    if (progress_.has_absent_readers(writer) &&
+        std::ranges::any_of(writer_ends_.of_topic(group.meta.key.topic), has_vanished))
+        return true;
     // A last sample may still follow its writer's goodbye.
     const bool may_miss =
         group.unpublished_since && now < after(*group.unpublished_since, Timing::unreachable);

@@ -16,9 +16,9 @@ namespace durability::service {
 // What is known of a writer that has ended, or does not answer.
 struct WriterEnd {
     Guid source;
-    discovery::Location location;
-    MonoTime last_heard;
-    MonoTime given_up;  // when the daemon first missed an answer, or learned of the end
+    discovery::Location location{};
+    MonoTime last_heard{};
+    MonoTime given_up{};  // when the daemon first missed an answer, or learned of the end
     // The daemon had not caught up with the writer at `last_heard`, which for an end during a
     // downtime is the daemon's start.
     bool is_unheard{false};

@@ -12,7 +12,8 @@ bool is_history(const ServedGroup& group) {
     const Contract& contract = group.meta.contract;
     if (group.policy.is_cover() || is_observed(group)) return false;
     if (contract.history == ContractHistory::keep_all) return true;
-    return is_requested_history(group.rule, group.meta.key.durability, contract) &&
+    return (contract.depth == discovery::depth_of_keep_all ||
+            is_requested_history(group.rule, group.meta.key.durability, contract)) &&
            !has_frames(group);
 }
 

@@ -210,7 +210,9 @@ class DayRules {
         const std::size_t last = publisher.messages.back();
         if (published(last) + time_to_record > publisher.life.to) return {};
         if (!daemon_watched(publisher, wait.to)) return {};
-        if (is_kept_ ? is_left_in_doubt(subscriber) : !is_covered(publisher, wait)) return {};
+        if (is_kept_ ? is_left_in_doubt(subscriber) || may_be_vetoed(subscriber, publisher)
+                     : !is_covered(publisher, wait))
+            return {};
         if (!is_kept_ && !is_description(subscriber.topic) && meets_unnamed(subscriber)) return {};
 
         std::vector<RosMessage> parts = split_by_frame(plan_.messages[last].content);
@@ -473,6 +475,18 @@ class DayRules {
         return plan_.has_daemon[0] && plan_.has_daemon[1] &&
                (std::ranges::any_of(timeline_.link_down, begins_then) ||
                 std::ranges::any_of(timeline_.daemon_down[other_host], begins_then));
+    }
+
+    // The subscriber has existed in an outage of the link in which the publisher has seemed to end.
+    // The other host's daemon cannot know that the two have not met.
+    [[nodiscard]] bool may_be_vetoed(const EndpointLife& subscriber,
+                                     const EndpointLife& publisher) const {
+        const std::size_t other_host = 1 - subscriber.node.placement.host;
+        const Period unnoticed{publisher.life.to, apparent_life(publisher, other_host).to};
+        return plan_.has_daemon.at(other_host) &&
+               std::ranges::any_of(timeline_.link_down, [&](const Period& outage) {
+                   return outage.overlaps(unnoticed) && subscriber.life.from < outage.to;
+               });
     }
 
     // When the daemon that serves the subscriber has discovered it. If an outage ends too soon for

@@ -36,9 +36,11 @@ class ContestedValues {
     }
 
     // After the survey. A restarted daemon knows only which values may be evicted.
+    // `has_reached_reader`: the source has written such a value while the reader existed.
     [[nodiscard]] ArrivalSet arrivals(const RoundInput& input,
                                       const Eviction& is_evicted,
-                                      const Eviction& may_be_evicted) const {
+                                      const Eviction& may_be_evicted,
+                                      const Eviction& has_reached_reader) const {
         std::vector<ArrivalRange> ranges;
         for (const auto& newest : newest_) {
             const Value& value = newest.second;
@@ -48,8 +50,11 @@ class ContestedValues {
                 const auto oldest = holds_from_.find(source);
                 const bool holds_older =
                     oldest == holds_from_.end() || oldest->second < value.arrival;
-                return source != value.source && share.outranks_daemon && !share.held.empty() &&
-                       (holds_older ? may_be_evicted : is_evicted)(source, newest.first);
+                const bool sends_held =
+                    !share.held.empty() &&
+                    (holds_older ? may_be_evicted : is_evicted)(source, newest.first);
+                return source != value.source && share.outranks_daemon &&
+                       (sends_held || has_reached_reader(source, newest.first));
             };
             if (input.reader.contested.contains(value.arrival) ||
                 std::ranges::any_of(input.shares, sends_older))

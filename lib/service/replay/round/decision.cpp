@@ -13,6 +13,9 @@ ArrivalRange arrivals_of(const store::ListedSample& sample) {
 }
 
 void add_to_send(const store::ListedSample& sample, const Round& round, Decision& decision) {
+    invariant(!sample.is_expired && !round.writer(sample.id.writer).is_foreign &&
+                  !is_vetoed(sample, round),
+              "a sample that is sent is current, within the reader's reach, and not vetoed");
     ArrivalRange range = arrivals_of(sample);
     decision.owed.add(range);
     if (round.is_crossed(sample)) decision.last.add(range);
@@ -45,7 +48,7 @@ void add_deferred(const store::ListedSample& sample, const Round& round, Decisio
     decision.deferred.add(arrivals_of(sample));
     if (input.reader.doubts.order.sent.contains(
             input.rule.series_of(sample.instance, sample.id.writer)) &&
-        needs_repeat(sample, round))
+        needs_repeat(sample, round) && !input.gaps.has_unrecorded_writer)
         add_repeat(sample, round, decision);
 }
 
@@ -56,6 +59,8 @@ void add_skipped(const store::ListedSample& sample,
     const RoundInput& input = round.input();
     if (verdict == Verdict::withheld && input.share(sample.id.writer) == nullptr)
         decision.withheld.try_emplace(sample.id.writer, sample.arrival - 1);
+    if (verdict == Verdict::foreign)
+        decision.foreign.try_emplace(sample.id.writer, sample.arrival - 1);
     if (verdict == Verdict::vetoed) decision.has_veto = true;
     if (verdict == Verdict::superseded) decision.superseded.add(arrivals_of(sample));
     if (verdict == Verdict::deferred) add_deferred(sample, round, decision);

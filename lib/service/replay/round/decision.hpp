@@ -28,7 +28,8 @@ struct Decision {
     std::uint32_t largest_payload{0};  // of `owed` and `promised`
     // The arrival before the first withheld sample of each writer that does not serve the reader.
     std::map<Guid, Arrival> withheld;
-    LateSamples late;  // of `owed`
+    std::map<Guid, Arrival> foreign;  // likewise for those out of the reader's reach
+    LateSamples late;                 // of `owed`
     // Only later arrivals can be newer than an owed sample and reach the reader before it.
     Arrival crossed_after{store::max_arrival};
     bool has_history{false};  // more than repeats is owed

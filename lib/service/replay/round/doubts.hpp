@@ -48,6 +48,7 @@ struct Reordering {
     Arrival first_sent{store::max_arrival};  // no earlier arrival is newer than one of `sent`
     // Set: `sent` is in order unless the topic's ServedGroups::samples_taken() differs from this.
     std::optional<std::uint64_t> samples_taken{};
+    bool is_urgent{false};  // the values have just been sent, so a repeat waits for nothing else
     // The `unknown_after` that stands for `sent` after a restart of the daemon.
     Arrival summary{store::max_arrival};
     // The daemon does not know what it has sent, and that may have followed any later arrival.

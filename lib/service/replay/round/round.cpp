@@ -1,5 +1,7 @@
 #include "service/replay/round/round.hpp"
 
+#include "service/core/timing.hpp"
+
 #include <algorithm>
 #include <functional>
 #include <limits>
@@ -277,9 +279,17 @@ bool Round::may_be_evicted(const Guid& source, std::uint64_t instance) const {
 }
 
 ArrivalSet Round::contested() const {
+    // A writer sends a new reader the samples that the daemon has not acknowledged yet.
+    const WallTime since = input_.reader.created - Timing::first_acknowledgement;
+    const auto has_reached_reader = [&](const Guid& source, std::uint64_t instance) {
+        const auto named = overwritten_.find(source);
+        return named != overwritten_.end() && named->second.contains(instance) &&
+               named->second.written(instance) > since;
+    };
     return contested_.arrivals(input_,
                                std::bind_front(&Round::is_evicted, this),
-                               std::bind_front(&Round::may_be_evicted, this));
+                               std::bind_front(&Round::may_be_evicted, this),
+                               has_reached_reader);
 }
 
 bool Round::is_evicted(const Guid& source, std::uint64_t instance) const {
