@@ -176,9 +176,10 @@ bool Delivery::is_left_to_other(LateReader& reader, MonoTime now) {
     // Each daemon may have samples that another one lacks.
     if (reader.is_daemon() || reader.asked || (known != nullptr && known->is_begun)) return false;
     // Nor can another daemon correct the order of what this one has sent with another group.
-    if (!reader.join.round_doubts().order.sent.empty() || !reader.join.doubts().order.sent.empty())
-        return false;
-    const Precedence precedence = facts_.precedence(group_, reader, now);
+    const bool has_sent =
+        !reader.join.round_doubts().order.sent.empty() || !reader.join.doubts().order.sent.empty();
+    const Precedence precedence = has_sent ? Precedence{.standing = Precedence::Standing::ours}
+                                           : facts_.precedence(group_, reader, now);
     if (precedence.owner != unknown_prefix) reader.left_to = precedence.owner;
     for (const GuidPrefix& daemon : precedence.probes)
         actions_.emplace_back(action::Monitor{daemon, now});

@@ -275,7 +275,9 @@ void Join::on_sent(const LateReader& sender,
     // The round has ended with the newest values, unless these are deferred or in another group.
     const bool is_in_order = !is_outdated && sender.decision.deferred.empty() &&
                              (input.rule.drops_older() || !input.has_other_groups);
-    if (!is_in_order) order.samples_taken.reset();
+    // A history goes by arrival, so an older value of one writer may follow another's newest.
+    if (!is_in_order || (!input.rule.drops_older() && input.writers.size() > 1))
+        order.samples_taken.reset();
     order.summary = std::min(order.summary, is_in_order ? sender.decision.crossed_after : 0);
     // Another writer's value can be newer although it arrived earlier, as before an autodispose.
     // So can the same writer's, in a log whose gap another daemon has filled.

@@ -1,5 +1,7 @@
 #include "service/replay/writer_ends.hpp"
 
+#include "service/core/timing.hpp"
+
 #include <algorithm>
 
 namespace durability::service {
@@ -37,7 +39,7 @@ void WriterEnds::on_removed(const EndedWriter& ended, MonoTime now) {
         {.source = ended.source,
          .location = ended.location,
          .last_heard = ended.last_heard,
-         .given_up = std::min(now, life.probed),
+         .given_up = std::min(now, after(life.probed, Timing::round_trip)),
          .is_unheard = ended.is_unheard,
          .has_exited = ended.has_exited,
          .has_true_clock = life.publisher.seen_clock == WriterClock::synchronized});
