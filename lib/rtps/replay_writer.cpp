@@ -8,7 +8,7 @@ namespace {
 // A reader of a live process answers a HEARTBEAT within milliseconds; one that does not for this
 // long is broken, and the reader that waits for it is served all the same.
 constexpr Duration barrier_patience = std::chrono::seconds{10};
-// A sibling's own round may also wait for a settling window, which takes up to 15 s.
+// A sibling's own round may also wait for a discovery window, which takes up to 15 s.
 constexpr Duration turn_patience = barrier_patience + std::chrono::seconds{15};
 
 // See ReplayReader::allow_large_fragments().

@@ -17,7 +17,7 @@ namespace durability::bench {
 namespace {
 
 constexpr double table_allowance_ms = 500;
-// Longer than any settling window, because a late older value undoes a right state.
+// Longer than any discovery window, because a late older value undoes a right state.
 constexpr auto table_watch = 5s;
 
 std::unique_ptr<test::Process> table_peer(const World& world, Vendor vendor, Words words) {

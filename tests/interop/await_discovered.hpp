@@ -10,7 +10,7 @@
 
 namespace durability::interop {
 
-// As await_served(), and the settling windows of these readers with live writers have ended.
+// As await_served(), and the discovery windows of these readers with live writers have ended.
 [[nodiscard]] inline bool await_discovered(const World& world,
                                            const std::string& topic,
                                            std::size_t matches) {

@@ -58,33 +58,6 @@ oracle::Findings examine(const oracle::Scenario& scenario,
     const oracle::Outcome outcome = play_scenario(scenario, enclaves);
     oracle::Findings findings = oracle::judge(scenario, outcome);
     tally.add(scenario, outcome, findings);
-    if (is_set("DEVLOG")) {                                // DEV
-        std::set<std::tuple<int, std::size_t, int>> seen;  // DEV
-        for (const auto& f : findings)                     // DEV
-            if (f.reader && f.flaw <= Flaw::duplicate &&
-                seen.emplace(int(f.flaw), *f.reader, int(f.cause)).second)  // DEV
-                fmt::print("DEV\t{}\t{}\t{}\t{}\t{}\t{}\t{}\n",
-                           scenario.seed,
-                           *f.reader,
-                           oracle::name(f.flaw),
-                           oracle::name(f.cause),
-                           scenario.topic.is_by_source ? "bysrc" : "-",
-                           scenario.topic.depth == 0 && scenario.readers[*f.reader].depth == 0
-                               ? "log"
-                               : "-",
-                           int(scenario.readers[*f.reader].vendor));  // DEV
-    }                                                                 // DEV
-    if (const char* dev = std::getenv("DEVFLAW")) {  // DEV
-        const auto it = std::ranges::find_if(findings, [&](auto& f) { return int(f.flaw) == dev[0] - '0' && (dev[1] == 0 ? f.cause != Cause::never_received : f.is_fault()); });  // DEV
-        if (it == findings.end()) return findings;  // DEV
-        const auto same = [&](auto& f) { return f.flaw == it->flaw && f.cause == it->cause; };  // DEV
-        const auto small = oracle::shrink(scenario, [&](const oracle::Scenario& s) { return std::ranges::any_of(oracle::judge(s, play_scenario(s, enclaves)), same); });  // DEV
-        const auto o = play_scenario(small, enclaves);  // DEV
-        auto fs = oracle::judge(small, o);  // DEV
-        std::erase_if(fs, [&](auto& f) { return !same(f); });  // DEV
-        fmt::print("=== {}\n{}", scenario.seed, oracle::trace(small, o, fs));  // DEV
-        return findings;  // DEV
-    }  // DEV
     if (is_set("DURABILITYD_SIM_SEED") || is_set("DURABILITYD_SIM_FILE"))
         fmt::print("{}", oracle::trace(scenario, outcome, findings));
     const auto gravest = std::ranges::min_element(findings, {}, [](const oracle::Finding& one) {

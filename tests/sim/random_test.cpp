@@ -533,9 +533,11 @@ class Schedule {
                std::ranges::any_of(starts_, hides_history);
     }
     // Packet loss can take four probes in a row, which looks like an outage of the reader. A writer
-    // that ends within 4 s cannot repair that, so the daemon resends the samples of that time.
+    // that ends within 4 s cannot repair that, so the daemon resends the samples of that time. With
+    // lifts, readers are probed throughout, and such outages can follow each other without a break.
     [[nodiscard]] bool may_follow_lost_probes(const AppReader& reader, const Talker& talker) const {
         if (link_.loss == 0 || !talker.ended || *talker.ended < reader.created) return false;
+        if (with_.lifts) return true;
         return std::ranges::all_of(talker.writer->written(), [&](const auto& written) {
             const SampleId id{talker.writer->guid(), SequenceNumber{written.first}};
             return *talker.ended - written.second < 4s ||

@@ -250,7 +250,7 @@ TEST_CASE("readers and writers notice nothing when the samples of their topic mo
                 ModelWriter& writer = world.create_writer(talker, {});
                 world.run(200ms);
                 const AppReader& early = world.create_reader(world.start_application(vendors), {});
-                world.run(4s);  // a crash within the settling window would cause a resend
+                world.run(4s);  // a crash within the discovery window would cause a resend
                 for (int i = 0; i < 20; ++i) {
                     world.write(writer, 10, 1'500);
                     world.run(20ms);

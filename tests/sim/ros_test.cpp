@@ -422,6 +422,7 @@ TEST_CASE("what nodes write that keep to their host is for this host") {
     if (restarts) {
         world.end_daemon(Ending::killed);
         world.start_daemon();
+        world.run(100ms);  // a reader from the downtime may have met the writer
     }
     const AppReader& here = world.create_reader(world.start_local_application(vendor), latched);
     const AppReader& elsewhere = world.create_reader(world.start_application(vendor), latched);

@@ -249,8 +249,11 @@ void Delivery::note_absence(LateReader& reader, MonoTime now) const {
             reader.join.on_absence({MonoTime::min(), now});
         }
     }
+    // A reader on a configured peer may be found only by the daemon's next announcement.
+    const Duration discovery =
+        context_.config.network.peers.empty() ? Timing::unreachable : Timing::periodic_repair;
     if (!has_record && reader.is_just_found && reader.data.created.valid() &&
-        after(reader.created, Timing::unreachable) < now)
+        after(reader.created, discovery) < now)
         reader.join.on_absence({.since = reader.created, .until = now, .is_by_age = true});
 }
 

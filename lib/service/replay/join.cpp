@@ -507,10 +507,17 @@ void Join::watch_crossings(const ReaderScope& scope) {
         }
         return true;
     });
+    // The client filter cannot undo the instance state of an older value, whoever sent the newest.
+    const auto may_cross = [&](const Pair& pair) {
+        return pair.is_delivering() || (pair.is_open() && scope.reader.is_filtered_table());
+    };
+    for (const auto& [writer, pair] : pairs_) {
+        if (scope.reader.is_filtered_table() && pair.is_open()) delivering_.insert(writer);
+    }
     std::erase_if(delivering_, [&](const Guid& writer) {
         if (!pairs_.contains(writer)) return true;
         const Pair& pair = pairs_.at(writer);
-        if (pair.is_delivering()) return false;
+        if (may_cross(pair)) return false;
         if (scope.has_windows()) doubts_.order.histories.insert(pair.traits.source);
         return true;
     });

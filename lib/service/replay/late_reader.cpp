@@ -1,5 +1,6 @@
 #include "service/replay/late_reader.hpp"
 
+#include "discovery/client_marks.hpp"
 #include "discovery/peer_facts.hpp"
 
 #include <algorithm>
@@ -19,6 +20,10 @@ bool LateReader::asks_for_history() const {
 bool LateReader::needs_repeats() const {
     return !is_daemon() &&
            (rule.kind != OrderingRule::Kind::log || data.guid.entity.is_keyed() || may_get_dispose);
+}
+
+bool LateReader::is_filtered_table() const {
+    return data.guid.entity.is_keyed() && discovery::ignores_older_values(data);
 }
 
 ArrivalSet LateReader::tail() const {

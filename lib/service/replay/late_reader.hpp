@@ -139,6 +139,8 @@ struct LateReader {
     [[nodiscard]] bool asks_for_history() const;
     // Whether the order in which it gets the values of an instance can leave it in a wrong state.
     [[nodiscard]] bool needs_repeats() const;
+    // Whether the reader has the client filter, and instances that can be disposed.
+    [[nodiscard]] bool is_filtered_table() const;
     // Whether the reader may have existed at that time.
     [[nodiscard]] bool existed_at(MonoTime time) const {
         return created < time || (was_served_before() && !has_known_age);

@@ -113,9 +113,10 @@ class Pair {
     [[nodiscard]] bool is_assumed() const { return is_assumed_ && traits.serves_history; }
     // Whether a window has settled, so that the reader has the writer's own history.
     [[nodiscard]] bool has_served() const { return has_window_ && phase_ == Phase::settled; }
+    [[nodiscard]] bool is_open() const { return phase_ != Phase::settled; }
     // Whether the writer's history may still be on its way to the reader.
     [[nodiscard]] bool is_delivering() const {
-        return phase_ != Phase::settled && answer_ != Answer::none && !held_.empty();
+        return is_open() && answer_ != Answer::none && !held_.empty();
     }
     // Whether the pair can still add a doubt without a new window.
     [[nodiscard]] bool is_active() const {

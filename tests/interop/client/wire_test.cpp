@@ -172,6 +172,8 @@ TEST_CASE("the filter knows a replayed sample after its writer has gone") {
     writer.end();
     // Cyclone DDS now frees the instances, and gives them other handles when they return.
     if (vendor == Vendor::cyclone) reader.await("gone", 2);
+    // Fast DDS 2.9 does not announce KEEP_ALL, so only the mark exempts its reader from the veto.
+    if (vendor == Vendor::fastdds) REQUIRE(reader.ask("history 1") != "ok");
     world.start_daemon();
     reader.await("2:2:duplicate");
     reader.await("1:1:restore");

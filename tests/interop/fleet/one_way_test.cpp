@@ -538,12 +538,13 @@ TEST_CASE("a delivery follows one from a node of another name, while the publish
     CHECK(test::wait_until([&] { return stored(robot, topic) == stored(site, topic); }, patience));
     // Only a map is replaced by that of another node, so other topics keep both values.
     const bool is_map = name == "/map";
+    CHECK(stored(robot, topic).size() == (is_map ? 1 : 2));
     const auto confined =
-        subscribe(robot, topic, {"--expect", is_map ? "1" : "2", "--settle", "0.3", "--seed", "2"});
+        subscribe(robot, topic, {"--expect", "1", "--settle", "0.3", "--seed", "2"});
     REQUIRE(confined->wait(patience));
     Words samples = confined->lines();
     std::erase_if(samples, [](const std::string& line) { return !line.starts_with("SAMPLE"); });
-    REQUIRE(samples.size() == (is_map ? 1 : 2));
+    REQUIRE(samples.size() == 1);
     CHECK_THAT(samples.back(), Catch::Contains("ok=1"));
     if (is_map && is_imported)
         CHECK(robot.world().daemon().wait_line("event=VersionSaved", patience));

@@ -55,7 +55,7 @@ TEST_CASE("a reader that met a writer while the daemon was down ends with the ne
     meet(*writer, Fate::ended);
     world.start_daemon();
     const Values values = leave_when_served(world, *reader, "level").values.at(0);
-    CHECK(values == Values{3, 1, 2, 3});
+    CHECK(values == Values{3});
 
     const Peer later = join(world, vendor, "level", deep);
     await_value(*later, 0, 3);

@@ -42,6 +42,8 @@ void check_once_through_kills(World& world, const Words& mode) {
     meet(*publish(world, mode, 20), Fate::killed);
     const Peer present = subscribe(world, mode);
     await_samples(*present, 20);
+    // An end that the daemon has not seen is a gap for a server's client, whose age is unknown.
+    if (mode != large_data) await_log(world, "event=WriterRetired");
     world.kill_daemon();
     world.start_daemon();
     expect_exactly(*subscribe(world, mode), 20);

@@ -12,7 +12,7 @@
 namespace durability::interop::topologies::silent_writers_test {
 namespace {
 
-TEST_CASE("silent publishers are stood in for, and their end repeats only the newest sample") {
+TEST_CASE("silent publishers are stood in for, and their end repeats nothing") {
     if (const std::string why = no_networks(); !why.empty()) return test::skip_test(why);
     const Network home;
     const Network field;
@@ -33,24 +33,10 @@ TEST_CASE("silent publishers are stood in for, and their end repeats only the ne
     const Peer subscriber = subscribe(world, remote);
     await_samples(*subscriber, 6);
 
-    // An older history may have reached the subscriber after the replay (rule H2).
     home.remove_filters();
     await_output(world, {"topics", "--json"}, R"("publishers":0)");
-    await_samples(*subscriber, 7);
-    std::vector<std::uint32_t> numbers;
-    const auto are_repeats_reported = [&] {
-        if (!has_settled(world, "map")) return false;
-        numbers.clear();
-        for (const SampleLine& sample : sample_lines(*subscriber))
-            numbers.push_back(sample.number);
-        const std::string report = fmt::format(" {} resent: ", numbers.size() - 6);
-        return run_tool(world, {"explain", "map"}).find(report) != std::string::npos;
-    };
-    REQUIRE(test::wait_until(are_repeats_reported, longest_wait));
-    std::vector<std::uint32_t> expected{1, 2, 3, 4, 5, 6};
-    CHECK(numbers.size() <= expected.size() + publishers.size());
-    expected.resize(numbers.size(), 6);
-    CHECK(numbers == expected);
+    REQUIRE(test::wait_until([&] { return has_settled(world, "map"); }, longest_wait));
+    expect_exactly(*subscriber, 6);
 }
 
 }  // namespace

@@ -94,12 +94,14 @@ bool needs_repeat(const store::ListedSample& sample, const Round& round) {
     const bool is_replayed = input.reader.acknowledged.contains(sample.arrival);
     if (is_replayed && order.may_be_rejected) return true;
     if (is_kept_by_reader(sample, round)) return false;
+    const bool restores_state =
+        input.reader.is_filtered_table && round.has_dispose(sample.instance);
     const auto has_crossed = [&](const Guid& source) {
         return is_crossed_by_history(sample, source, round);
     };
     return round.follows_chosen(sample) || follows_other_group(sample, round) ||
            is_crossed_by_daemon(sample, round) ||
-           (is_replayed && std::ranges::any_of(order.histories, has_crossed));
+           ((is_replayed || restores_state) && std::ranges::any_of(order.histories, has_crossed));
 }
 
 }  // namespace durability::service

@@ -70,7 +70,8 @@ bool Round::precedes_known_dispose(const store::ListedSample& sample) const {
 void Round::note_value(const store::ListedSample& sample) {
     const OrderedValue value = value_of(sample);
     newest_.note(sample.instance, value);
-    if (value.is_dispose && !input_.rule.drops_older()) disposed_.insert(sample.instance);
+    if (value.is_dispose && (!input_.rule.drops_older() || input_.reader.is_filtered_table))
+        disposed_.insert(sample.instance);
     if (input_.may_have_crossed_values() && last_arrived_[sample.instance].first < sample.arrival)
         last_arrived_[sample.instance] = {sample.arrival, value};
 }

@@ -79,7 +79,8 @@ class Round {
     [[nodiscard]] bool has_misread_dispose(const store::ListedSample& value) const;
     // Whether the end of its writer has disposed the value's instance, which must stay disposed.
     [[nodiscard]] bool is_write_dispose(const store::ListedSample& sample) const;
-    // In a history: whether the instance has a stored dispose, also one that a value has followed.
+    // In a history, or for a filtered table: whether the instance has a stored dispose, also one
+    // that a value has followed.
     [[nodiscard]] bool has_dispose(std::uint64_t instance) const {
         return disposed_.contains(instance);
     }

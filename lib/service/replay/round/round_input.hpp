@@ -27,7 +27,8 @@ struct ReaderHistory {
     Doubts doubts{};  // which this round resolves
     // The reader may have samples from their writers, another group or an earlier round.
     bool has_other_input{false};
-    WallTime created{WallTime::max()};   // the reader has no earlier sample, except in a history
+    WallTime created{WallTime::max()};  // the reader has no earlier sample, except in a history
+    bool is_filtered_table{false};
     bool may_have_any{false};            // stored sample, from another daemon or through a sibling
     std::map<Guid, Receipt> receipts{};  // by source
     SourceNumbers held{};                // by its request or by Progress::left_to_writers
