@@ -111,6 +111,14 @@ bool note_copy_of_live(const participant::Participant& ingest,
     return is_sent;
 }
 
+// A writer also drops the samples of an instance that it unregisters, with no replacement.
+void note_unregister(ServedGroup& group, SourceWriter& source, SequenceNumber number) {
+    if (source.last_skipped > source.last_unregister && !group.is_outranked(source) &&
+        discovery::peer_facts(source.data.vendor).drops_unregistered)
+        group.gaps.add({{source.source, source.last_skipped}, source.skipped_at, source.location});
+    source.last_unregister = number;
+}
+
 }  // namespace
 
 void Recorder::take(ServedGroup& group,
@@ -338,14 +346,8 @@ void Recorder::add(ServedGroup& group, SourceWriter& source, SetMember sample, N
         !group.meta.key.keyed && !has_frames(group))
         streams_.insert(source.data.guid);
     if (sample.meta.lifecycle == Lifecycle::unregister ||
-        sample.meta.lifecycle == Lifecycle::dispose_unregister) {
-        // A writer also drops the samples of an instance that it unregisters, with no replacement.
-        if (source.last_skipped > source.last_unregister && !group.is_outranked(source) &&
-            discovery::peer_facts(source.data.vendor).drops_unregistered)
-            group.gaps.add(
-                {{source.source, source.last_skipped}, source.skipped_at, source.location});
-        source.last_unregister = sample.number;
-    }
+        sample.meta.lifecycle == Lifecycle::dispose_unregister)
+        note_unregister(group, source, sample.number);
     const bool is_keyless = group.meta.key.keyed && !sample.meta.key && !group.types.key_plan;
     source.is_keyless = source.is_keyless || is_keyless;
     if (is_keyless && !group.types.keyless_writer &&

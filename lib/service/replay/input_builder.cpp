@@ -32,6 +32,29 @@ void add_limits(const ServedGroup& group, StoreGaps& gaps) {
     }
 }
 
+// Which numbers of its range a keyed writer may no longer hold. `own` is null for a writer of
+// another group, or an ended one.
+void add_holes(const ReaderScope& scope,
+               const SourceWriter* own,
+               const Pair& pair,
+               const WriterEvidence& evidence,
+               RoundInput& input) {
+    const Guid& source = pair.traits.source;
+    const bool may_have_holes = scope.group.meta.key.keyed && !input.rule.drops_older();
+    // The depth of a writer that has ended since its answer is no longer known.
+    if (own == nullptr && may_have_holes && scope.group.authors.contains(source))
+        input.sparse_writers.try_emplace(source, WriterDepth{}, SequenceRange{});
+    if (own == nullptr) return;
+    std::optional<WriterDepth> depth = depth_of(own->data);
+    // A KEEP_ALL writer drops only what it unregisters.
+    if (!depth && input.reader.doubts.lacks.contains(source)) depth = {SIZE_MAX, true};
+    // The samples that are still on their way are no holes in the store.
+    SequenceRange received = pair.held();
+    if (pair.is_ahead(evidence)) received.last = evidence.received;
+    if (depth && may_have_holes)
+        input.sparse_writers.insert_or_assign(source, HeldSamples(*depth, received));
+}
+
 // What a live writer sends by itself, by its answer to the round's probe.
 void add_share(const ReaderScope& scope, const Guid& guid, const Pair& pair, RoundInput& input) {
     const Guid& source = pair.traits.source;
@@ -67,22 +90,10 @@ void add_share(const ReaderScope& scope, const Guid& guid, const Pair& pair, Rou
     } else {
         return;
     }
-    const bool may_have_holes = scope.group.meta.key.keyed && !input.rule.drops_older();
-    // The depth of a writer that has ended since its answer is no longer known.
-    if (own == nullptr && may_have_holes && scope.group.authors.contains(source))
-        input.sparse_writers.try_emplace(source, WriterDepth{}, SequenceRange{});
+    add_holes(scope, own, pair, evidence, input);
     if (own == nullptr) return;
-
     for (const auto& [origin, numbers] : own->relayed.within(share.history))
         input.shares[origin].relayed.push_back({numbers, source});
-    std::optional<WriterDepth> depth = depth_of(own->data);
-    // A KEEP_ALL writer drops only what it unregisters.
-    if (!depth && input.reader.doubts.lacks.contains(source)) depth = {SIZE_MAX, true};
-    // The samples that are still on their way are no holes in the store.
-    SequenceRange received = pair.held();
-    if (pair.is_ahead(evidence)) received.last = evidence.received;
-    if (depth && may_have_holes)
-        input.sparse_writers.insert_or_assign(source, HeldSamples(*depth, received));
 }
 
 // What the probes have shown.

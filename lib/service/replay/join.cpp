@@ -79,44 +79,46 @@ void Join::on_absence(const Absence& absence) {
 
 // Live writers repair the loss themselves, unless they end first or keep too little.
 void Join::on_contact(const ReaderScope& scope, const Outage& outage) {
-    const LateReader& reader = scope.reader;
     on_absence({outage.since, scope.now});
     outage_until_ = outage.until;
     const Arrival reached = scope.progress.arrival_at(outage.since);
     const bool has_news = reached < scope.progress.arrival_at(scope.now);
-    // Under crash cover, a writer that answers once after the outage is trusted to repair it.
-    const Duration repair = scope.group.policy.is_cover() ? Duration{} : Timing::periodic_repair;
-    const bool has_expired = outage.is_long() && scope.facts.may_have_expired(reader, outage.since);
     for (const ServedGroup* group : scope.competing_groups()) {
-        for (const auto& [guid, writer] : group->writers) {
-            Pair* const pair = pair_with(scope, writer);
-            if (pair == nullptr || pair->has_ended()) continue;
-            if (!writer.location.is_on_this_machine()) ask(scope, writer);
-            // Only a long silence can be that of the reader's process, and not of its link.
-            if (!outage.is_long() && discovery::have_same_host(writer.location, reader.location))
-                continue;
-            const bool keeps_little = scope.has_windows() && keeps_too_little(writer, reader.rule);
-            // Random packet loss looks like a short outage, and must not cause duplicates.
-            const bool may_drop =
-                keeps_little && outage.silence >= Reachability::Silence::link_failure;
-            if (keeps_little && !may_drop && has_news)
-                assumption_ =
-                    "a live writer may have dropped samples during a short outage of the link";
-            pair->open({.since = scope.now,
-                        .if_responsive = repair,
-                        .timeout = repair,
-                        .after = reached,
-                        .may_drop = may_drop,
-                        .is_outage = true});
-            if (has_expired)
-                open_rediscovery_window(scope, writer, outage.since - reader.lease, scope.now);
-        }
+        for (const auto& [guid, writer] : group->writers)
+            open_outage_window(scope, writer, outage);
     }
     for (const Guid& source : scope.group.authors) {
         const Pair* const sender = sender_of(source);
         if (has_news && (sender == nullptr || sender->has_ended()))
             add_lack(source, reached, resend_after_outage);
     }
+}
+
+void Join::open_outage_window(const ReaderScope& scope,
+                              const SourceWriter& writer,
+                              const Outage& outage) {
+    const LateReader& reader = scope.reader;
+    Pair* const pair = pair_with(scope, writer);
+    if (pair == nullptr || pair->has_ended()) return;
+    if (!writer.location.is_on_this_machine()) ask(scope, writer);
+    // Only a long silence can be that of the reader's process, and not of its link.
+    if (!outage.is_long() && discovery::have_same_host(writer.location, reader.location)) return;
+    const Arrival reached = scope.progress.arrival_at(outage.since);
+    const bool keeps_little = scope.has_windows() && keeps_too_little(writer, reader.rule);
+    // Random packet loss looks like a short outage, and must not cause duplicates.
+    const bool may_drop = keeps_little && outage.silence >= Reachability::Silence::link_failure;
+    if (keeps_little && !may_drop && reached < scope.progress.arrival_at(scope.now))
+        assumption_ = "a live writer may have dropped samples during a short outage of the link";
+    // Under crash cover, a writer that answers once after the outage is trusted to repair it.
+    const Duration repair = scope.group.policy.is_cover() ? Duration{} : Timing::periodic_repair;
+    pair->open({.since = scope.now,
+                .if_responsive = repair,
+                .timeout = repair,
+                .after = reached,
+                .may_drop = may_drop,
+                .is_outage = true});
+    if (outage.is_long() && scope.facts.may_have_expired(reader, outage.since))
+        open_rediscovery_window(scope, writer, outage.since - reader.lease, scope.now);
 }
 
 // Probes of both participants are the evidence that ends a window early, or extends it. Between
@@ -284,6 +286,14 @@ void Join::on_sent(const LateReader& sender,
     const bool is_unordered =
         input.writers.size() > 1 || (!input.gaps.evicts && input.reader.has_other_input);
     order.first_sent = is_outdated || is_unordered ? 0 : std::min(order.first_sent, value.arrival);
+    note_last_sent(round, value, reception);
+}
+
+void Join::note_last_sent(const Round& round,
+                          const store::ListedSample& value,
+                          Reception reception) {
+    const RoundInput& input = round.input();
+    Reordering& order = doubts_.order;
     const std::uint64_t series = input.rule.series_of(value.instance, value.id.writer);
     order.has_overheard = order.has_overheard || reception.is_buffered;
     if (const auto last = order.sent.find(series); last != order.sent.end()) {
@@ -461,6 +471,7 @@ void Join::step(const ReaderScope& scope) {
     if (former_owners_.take_expired(scope.now) && scope.reader.has_replay)
         doubts_.order.may_be_rejected = true;
     watch_crossings(scope);
+    watch_histories(scope);
     drop_obsolete(scope);
 }
 
@@ -489,8 +500,8 @@ void Join::drop_obsolete(const ReaderScope& scope) {
                       [&](const auto& one) { return !scope.group.has_writer_of(one.first); });
 }
 
-// A live writer's history may follow the daemon's values. And a sample that the daemon receives
-// only now may have reached the reader before them.
+// A sample that the daemon receives only now may have reached the reader before the daemon's
+// values.
 void Join::watch_crossings(const ReaderScope& scope) {
     if (scope.now > after(served_, Timing::rediscovery)) checked_.clear();
     std::erase_if(unchecked_, [&](const Guid& writer) {
@@ -507,6 +518,10 @@ void Join::watch_crossings(const ReaderScope& scope) {
         }
         return true;
     });
+}
+
+// A live writer's history may follow the daemon's values until the writer's window ends.
+void Join::watch_histories(const ReaderScope& scope) {
     // The client filter cannot undo the instance state of an older value, whoever sent the newest.
     const auto may_cross = [&](const Pair& pair) {
         return pair.is_delivering() || (pair.is_open() && scope.reader.is_filtered_table());

@@ -11,6 +11,8 @@
 
 namespace durability::service {
 
+class Round;
+
 // How a reader gets a value that the daemon sends. Both members are false in the reader's own
 // round.
 struct Reception {
@@ -152,6 +154,9 @@ class Join {
     void resume_lacks(const ReaderScope& scope, const Progress& known);
     void gather_evidence(const ReaderScope& scope, const Guid& writer, MonoTime end = {});
     void open_discovery_window(const ReaderScope& scope, const SourceWriter& writer);
+    void open_outage_window(const ReaderScope& scope,
+                            const SourceWriter& writer,
+                            const Outage& outage);
     bool open_rediscovery_window(const ReaderScope& scope,
                                  const SourceWriter& writer,
                                  MonoTime since,
@@ -159,7 +164,9 @@ class Join {
     void note_autodispose(const ReaderScope& scope, const Pair& pair, MonoTime heard);
     void ask_survivors(const ReaderScope& scope);
     void step_pair(const ReaderScope& scope, const Guid& writer, Pair& pair);
+    void note_last_sent(const Round& round, const store::ListedSample& value, Reception reception);
     void watch_crossings(const ReaderScope& scope);
+    void watch_histories(const ReaderScope& scope);
     void check_again(const ReaderScope& scope);
     void drop_obsolete(const ReaderScope& scope);
     void add_newer_frames(const ReaderScope& scope, Reordering& order) const;

@@ -1,4 +1,5 @@
 // A discovery server that is absent or restarts, and crash cover behind one.
+#include "interop/sample_line.hpp"
 #include "server.hpp"
 
 #include "base/unique_fd.hpp"

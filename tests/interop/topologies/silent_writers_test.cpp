@@ -1,13 +1,11 @@
 // Publishers on another host are killed, and the ICMP errors that show it come late. Linux sends
 // one per second, and a firewall may drop them. Until then the daemon cannot tell a dead publisher
 // from one that still reaches the subscriber.
-#include "interop/sample_line.hpp"
 #include "steps.hpp"
 
 #include "support/skip.hpp"
 
 #include <catch2/catch.hpp>
-#include <fmt/format.h>
 
 namespace durability::interop::topologies::silent_writers_test {
 namespace {
