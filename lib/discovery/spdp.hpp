@@ -161,6 +161,8 @@ struct RemoteParticipant {
     bool had_several_paths{false};
     Sighting sighting{};
     bool is_listed{false};  // by a discovery server that answers
+    // When that server did not know the client yet. min(): it may have from the start.
+    MonoTime unlisted_at{MonoTime::min()};
     // It has sent to an earlier run of the daemon under the present identity.
     bool knew_earlier_run{false};
     // It has sent us a directed announcement, as it does to a participant that is new to it.
@@ -266,7 +268,7 @@ class Spdp {
     [[nodiscard]] Duration lease_of(const RemoteParticipant& remote) const;
 
     // A server, at that address, lists the participant or a change of it.
-    void add_client(ParticipantData data, ServerId id, const Locator& server, MonoTime now);
+    void add_client(ParticipantData data, ServerId id, const Locator& server, MonoTime unlisted_at, MonoTime now);
     // No server lists the client any more. It stays for as long as it is heard.
     void release_client(const GuidPrefix& prefix, MonoTime now);
     void remove_client(const GuidPrefix& prefix, LossReason reason);

@@ -34,7 +34,8 @@ std::optional<Locator> Spdp::presumed_source(const ParticipantData& client,
     return likeliest;
 }
 
-void Spdp::add_client(ParticipantData data, ServerId id, const Locator& server, MonoTime now) {
+void Spdp::add_client(
+    ParticipantData data, ServerId id, const Locator& server, MonoTime unlisted_at, MonoTime now) {
     const GuidPrefix prefix = data.guid.prefix;
     const auto known = participants_.find(prefix);
     if (is_ignored(prefix) || (known != participants_.end() && !known->second.is_client())) return;
@@ -56,6 +57,7 @@ void Spdp::add_client(ParticipantData data, ServerId id, const Locator& server, 
         add(std::move(data), vendor, source, std::move(sighting), now);
     if (remote == nullptr) return;
     remote->confirmed = remote->is_listed = true;
+    remote->unlisted_at = unlisted_at;
     acquaint(*remote);
     report_when_located(*remote, now);
 }

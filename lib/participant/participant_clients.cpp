@@ -14,8 +14,9 @@ constexpr Duration goodbye_relay_time = std::chrono::milliseconds{500};
 void Participant::add_client(discovery::ParticipantData data,
                              discovery::ServerId id,
                              const Locator& server,
+                             MonoTime unlisted_at,
                              MonoTime now) {
-    spdp_.add_client(std::move(data), id, server, now);
+    spdp_.add_client(std::move(data), id, server, unlisted_at, now);
     collect_events();
     announcer_.refresh();
 }

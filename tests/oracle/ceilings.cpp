@@ -20,9 +20,7 @@ struct Excuse {
 
 constexpr Rate present_with_duplicates{231.1, 0.77, measured_scenarios};
 constexpr Rate late_with_duplicates{1768.8, 1.32, measured_scenarios};
-// For one scenario: the mean number of readers that end better off, and its standard deviation.
-constexpr double better_off_mean = 1.71;
-constexpr double better_off_deviation = 1.8;
+constexpr Rate better_off{1710, 1.9, measured_scenarios};
 constexpr auto excuses = std::to_array<Excuse>({
     {Flaw::harm, Cause::unheard_writer, 9.0, 1.55},
     {Flaw::harm, Cause::short_outage, 1.9, 1.73},
@@ -94,9 +92,9 @@ std::string above_ceilings(const Tally& tally) {
     }
     check("duplicates, present readers", tally.present().with_duplicates, present_with_duplicates);
     check("duplicates, late readers", tally.late().with_duplicates, late_with_duplicates);
-    const auto scenarios = static_cast<double>(tally.scenarios());
-    const double floor =
-        scenarios * better_off_mean - 5 * better_off_deviation * std::sqrt(scenarios);
+    const double expected =
+        better_off.per_thousand * static_cast<double>(tally.scenarios()) / 1'000;
+    const double floor = expected - 5 * std::sqrt(expected * better_off.dispersion);
     if (static_cast<double>(tally.better_off()) < floor)
         lines += "only " + std::to_string(tally.better_off()) + " readers end better off\n";
     return lines;

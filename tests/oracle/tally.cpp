@@ -11,14 +11,16 @@ namespace oracle {
 void Tally::add(const Scenario& scenario, const Outcome& outcome, const Findings& findings) {
     ++scenarios_;
     const Model model(scenario, outcome);
+    std::size_t better_off = 0;
     for (std::size_t reader = 0; reader < scenario.readers.size(); ++reader) {
         const auto harms = [&](const Finding& one) {
             return one.flaw == Flaw::harm && one.reader == reader;
         };
         const bool is_harmed = std::ranges::any_of(findings, harms);
         if (is_harmed) ++worse_off_;
-        if (!is_harmed && is_better_off(model, reader)) ++better_off_;
+        if (!is_harmed && is_better_off(model, reader)) ++better_off;
     }
+    better_off_.add_seed(better_off);
     std::map<std::pair<Flaw, Cause>, std::set<std::optional<std::size_t>>> readers_by_kind;
     for (const Finding& finding : findings) {
         ++counts_[{finding.flaw, finding.cause}].findings;
@@ -51,8 +53,9 @@ void Tally::count_duplicates(const Scenario& scenario, const Findings& findings)
 std::string Tally::table() const {
     constexpr std::size_t seeds_shown = 6;
     std::ostringstream out;
-    out << scenarios_ << " scenarios; " << better_off_
-        << " readers end better off than without the daemon, and " << worse_off_ << " worse off\n";
+    out << scenarios_ << " scenarios; " << better_off_.total()
+        << " readers end better off than without the daemon, "
+        << text_of(better_off_.rate(scenarios_)) << ", and " << worse_off_ << " worse off\n";
     for (const auto& [kind, readers] : {std::pair{"present", present_}, {"late", late_}}) {
         out << "duplicates at " << readers.with_duplicates.total() << " of " << readers.all << ' '
             << kind << " readers, " << text_of(readers.with_duplicates.rate(scenarios_)) << '\n';

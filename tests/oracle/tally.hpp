@@ -30,7 +30,7 @@ class Tally {
     [[nodiscard]] const Readers& present() const { return present_; }
     [[nodiscard]] const Readers& late() const { return late_; }
     // The readers that end better off than without the daemon.
-    [[nodiscard]] std::size_t better_off() const { return better_off_; }
+    [[nodiscard]] std::size_t better_off() const { return better_off_.total(); }
     [[nodiscard]] std::string table() const;
 
   private:
@@ -38,7 +38,7 @@ class Tally {
 
     Counts counts_;
     std::size_t scenarios_{0};
-    std::size_t better_off_{0};
+    EventCount better_off_;
     std::size_t worse_off_{0};
     Readers present_;
     Readers late_;

@@ -143,7 +143,9 @@ TEST_CASE(
         REQUIRE(world.run_until_kept(writer));
         CHECK(world.daemon().events_of(EventKind::IncompleteSetDropped) == 0);
         world.end_application(talker, Ending::farewell);
-        world.run(20s);  // a reader of unknown age may have met a writer that has just ended
+        // A reader of unknown age may have met the writer in the downtime. Its samples would not
+        // name that writer, lest it drops them as repeats.
+        world.run(20s);
         const AppReader& reader = world.create_reader(world.start_application(vendor::rti), choice);
         world.run(5s);
         CHECK(received(reader, writer.guid()) == "1 [2 3 4 5 6]");

@@ -216,4 +216,29 @@ TEST_CASE("a restart does not make the daemon repeat an instance that it has nev
         11.112 w0 exits)") == "0");
 }
 
+TEST_CASE("the first value of a new writer is repeated once behind a replay that it has crossed") {
+    CHECK(replayed(R"(
+        topic keep_all rule
+        world reordering seed=15
+        0.000 r0 starts fast_dds transient_local depth=10
+        5.000 w0 starts cyclone persistent
+        5.034 w0 writes 0
+        5.042 w0 exits
+        5.109 w1 starts cyclone persistent
+        5.121 w1 writes 0
+        5.417 w1 exits
+        5.420 w2 starts cyclone persistent
+        5.451 w2 writes 0
+        5.657 w2 exits
+        5.735 w3 starts cyclone persistent
+        5.770 w3 writes 0
+        5.846 w3 exits
+        5.877 w4 starts cyclone persistent
+        5.904 w4 writes 0
+        5.991 w4 exits
+        6.016 w5 starts cyclone persistent
+        6.030 w5 writes 0
+        6.288 w5 exits)") == "0 2 3 4 5");
+}
+
 }  // namespace oracle_exact_test

@@ -534,13 +534,13 @@ class Schedule {
     }
     // Packet loss can take four probes in a row, which looks like an outage of the reader. A writer
     // that ends within 4 s cannot repair that, so the daemon resends the samples of that time. With
-    // lifts, readers are probed throughout, and such outages can follow each other without a break.
+    // lifts, readers are probed throughout, and such outages can extend a window to 15 s.
     [[nodiscard]] bool may_follow_lost_probes(const AppReader& reader, const Talker& talker) const {
         if (link_.loss == 0 || !talker.ended || *talker.ended < reader.created) return false;
-        if (with_.lifts) return true;
+        const Duration unrepaired = with_.lifts ? 16s : 4s;
         return std::ranges::all_of(talker.writer->written(), [&](const auto& written) {
             const SampleId id{talker.writer->guid(), SequenceNumber{written.first}};
-            return *talker.ended - written.second < 4s ||
+            return *talker.ended - written.second < unrepaired ||
                    std::ranges::count(reader.received, id, &Delivered::id) < 2;
         });
     }

@@ -119,6 +119,13 @@ void note_unregister(ServedGroup& group, SourceWriter& source, SequenceNumber nu
     source.last_unregister = number;
 }
 
+// A writer that a link has hidden from the daemon may have dropped the unregister too.
+bool may_have_unregistered_unheard(const ServedGroup& group, const SourceWriter& source, Now now) {
+    return group.meta.key.keyed && discovery::peer_facts(source.data.vendor).drops_unregistered &&
+           !source.has_written && source.appeared != MonoTime::min() &&
+           source.is_found_late(now.wall - (now.mono - source.appeared));
+}
+
 }  // namespace
 
 void Recorder::take(ServedGroup& group,
@@ -226,8 +233,9 @@ void Recorder::skip(ServedGroup& group,
     // A writer drops a sample for its depth only when it has a later one of the instance.
     const bool is_request =
         skipped.is_gap && discovery::peer_facts(source.data.vendor).numbers_requests;
-    const bool is_unreplaced =
-        (loss && loss->cause == Loss::Cause::before_match) || (last == range.number && !is_request);
+    const bool is_unreplaced = may_have_unregistered_unheard(group, source, now) ||
+                               (loss && loss->cause == Loss::Cause::before_match) ||
+                               (last == range.number && !is_request);
     if (is_unreplaced && !range.too_large && !group.is_outranked(source) &&
         !group.policy.is_cover())
         group.gaps.add({{source.source, range.number}, noticed, source.location});

@@ -4,6 +4,7 @@
 #include "base/crc32c.hpp"
 #include "base/invariant.hpp"
 #include "model/host_port.hpp"
+#include "service/core/timing.hpp"
 #include "service/peers/unusable_input.hpp"
 
 #include <fmt/format.h>
@@ -83,7 +84,8 @@ std::optional<rtps::Transmit> DiscoveryServers::next_transmit() {
     return std::nullopt;
 }
 
-void DiscoveryServers::on(const Server& server, const discovery::ServerFound& found, Now now) {
+void DiscoveryServers::on(Server& server, const discovery::ServerFound& found, Now now) {
+    server.found = now.mono;
     if (const auto address = server.link.address()) {
         for (const auto& participant : participants_)
             participant->announcer().add_server(server.id, found.prefix, *address);
@@ -116,8 +118,11 @@ void DiscoveryServers::on(const Server& server, const discovery::ClientListed& c
     const auto address = server.link.address();
     if (!address || is_another_daemon(client.data)) return;
     const GuidPrefix& prefix = client.data.guid.prefix;
+    // A session begins with the clients that the server has already.
+    const MonoTime relayed = now.mono - Timing::server_relay;
+    const MonoTime unlisted_at = relayed > server.found ? relayed : MonoTime::min();
     for (const auto& participant : participants_) {
-        participant->add_client(client.data, server.id, *address, now.mono);
+        participant->add_client(client.data, server.id, *address, unlisted_at, now.mono);
         if (!client.is_new) continue;
         for (const auto* known : {&participant->sedp().writers(), &participant->sedp().readers()}) {
             for (auto at = known->lower_bound({prefix, {}});

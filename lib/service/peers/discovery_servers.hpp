@@ -42,9 +42,10 @@ class DiscoveryServers {
         std::string name;  // as configured
         discovery::ServerId id{0};
         discovery::ServerLink link;
+        MonoTime found{};  // in the current session
     };
 
-    void on(const Server& server, const discovery::ServerFound& found, Now now);
+    void on(Server& server, const discovery::ServerFound& found, Now now);
     void on(const Server& server, const discovery::ServerLost& lost, Now now);
     void on(const Server& server, const discovery::ClientListed& client, Now now);
     void on(const Server& server, const discovery::ClientLeft& left, Now now);

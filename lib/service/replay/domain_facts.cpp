@@ -253,8 +253,12 @@ LateReader DomainFacts::describe(const ServedGroup& group,
     late.created = now.mono - age;
     late.has_known_age = reader.created.valid() && to_wall_time(reader.created) + age == now.wall;
     late.present_since = now.mono - Timing::probe_answer;
+    const discovery::RemoteParticipant* const owner = spdp.find(prefix);
+    // No link can have hidden a client on this machine from its discovery server.
+    if (owner != nullptr && late.location.is_on_this_machine())
+        late.created = std::max(late.created, owner->unlisted_at);
     if (late.created < started_) late.created_before = started_;
-    if (const discovery::RemoteParticipant* owner = spdp.find(prefix)) {
+    if (owner != nullptr) {
         late.lease = to_duration(owner->data.lease);
         late.ignores_vendor_policies =
             reader.disable_positive_acks && discovery::is_fastdds_3(owner->data);

@@ -116,7 +116,8 @@ void Join::open_outage_window(const ReaderScope& scope,
                 .timeout = repair,
                 .after = reached,
                 .may_drop = may_drop,
-                .is_outage = true});
+                .is_outage = true,
+                .is_brief = !outage.is_long()});
     if (outage.is_long() && scope.facts.may_have_expired(reader, outage.since))
         open_rediscovery_window(scope, writer, outage.since - reader.lease, scope.now);
 }
@@ -386,6 +387,8 @@ void Join::begin_search(const ReaderScope& scope, std::uint64_t samples_taken) {
     if (scope.reader.request.is_resend_only || scope.now >= scope.group.undecided_until)
         doubts_.lacks.clear();
     Reordering& order = round_doubts_.order;
+    // A history that has ended cannot cross what this round or a later one sends.
+    order.histories.merge(std::exchange(doubts_.order.histories, {}));
     if (scope.reader.request.spares_sibling && !round_doubts_.lacks.empty())
         assumption_ =
             "a reader of depth 1 in the same Cyclone DDS process prevents resends of older samples";
@@ -429,7 +432,7 @@ void Join::rely_on(const ReaderScope& scope, const Guid& source, Arrival first, 
         Window window =
             pair.is_active() ? pair.window() : Window{pair.asked(), Timing::endpoint_discovery};
         window.after = first - 1;
-        window.is_writer_new = window.is_trusted = false;
+        window.is_writer_new = window.is_trusted = window.is_brief = false;
         const Duration to_send = scope.timing.writer_answer;
         if (is_large) window.if_responsive = std::max(window.if_responsive, to_send);
         if (is_large || !window.may_drop)
@@ -444,6 +447,11 @@ void Join::rely_on(const ReaderScope& scope, const Guid& source, Arrival first, 
 void Join::step_pair(const ReaderScope& scope, const Guid& writer, Pair& pair) {
     const WriterEvidence known = scope.evidence(writer, pair);
     const bool probes = pair.step(known, scope.timing, scope.now, doubts_);
+    if (pair.phase() == Pair::Phase::open && pair.answer() == Pair::Answer::given &&
+        known.heard != MonoTime::min() && !is_reader_silent()) {
+        const MonoTime repaired = known.heard - Timing::rediscovery;
+        pair.on_repaired(repaired, scope.progress.arrival_at(repaired));
+    }
     // A silent writer with a persistence GUID is back as another endpoint.
     if (pair.answer() == Pair::Answer::none && sender_of(pair.traits.source) != nullptr)
         pair.on_end({}, doubts_);
@@ -523,11 +531,12 @@ void Join::watch_crossings(const ReaderScope& scope) {
 // A live writer's history may follow the daemon's values until the writer's window ends.
 void Join::watch_histories(const ReaderScope& scope) {
     // The client filter cannot undo the instance state of an older value, whoever sent the newest.
+    const bool is_filtered = scope.reader.is_filtered_table();
     const auto may_cross = [&](const Pair& pair) {
-        return pair.is_delivering() || (pair.is_open() && scope.reader.is_filtered_table());
+        return pair.is_delivering() || (is_filtered && pair.is_open());
     };
     for (const auto& [writer, pair] : pairs_) {
-        if (scope.reader.is_filtered_table() && pair.is_open()) delivering_.insert(writer);
+        if (is_filtered && pair.is_open()) delivering_.insert(writer);
     }
     std::erase_if(delivering_, [&](const Guid& writer) {
         if (!pairs_.contains(writer)) return true;

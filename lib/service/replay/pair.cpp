@@ -26,6 +26,7 @@ void Pair::open(const Window& window) {
         window_.written = std::min(earlier.written, window.written);
         window_.may_drop = earlier.may_drop || window.may_drop;
     }
+    if (!window.is_brief) last_break_ = std::max(last_break_, window.since);
     has_window_ = true;
     phase_ = Phase::open;
     due_ = after(window.since, std::min(window.if_responsive, Timing::unreachable));
@@ -49,7 +50,7 @@ void Pair::on_answer(SequenceRange held, MonoTime now) {
     held_ = {held.empty() ? next(last) : held.first, last};
     // A writer that could not answer could not reach the reader either.
     if (before == Answer::none && phase_ != Phase::settled) {
-        window_.since = now;
+        window_.since = last_break_ = now;
         // After an outage, only a periodic announcement tells each of the other.
         if (window_.is_between_hosts)
             window_.if_responsive = window_.timeout =

@@ -58,6 +58,7 @@ struct Window {
     MonoTime matched_by{MonoTime::max()};
     bool may_drop{false};          // the writer may drop samples that the reader needs
     bool is_outage{false};         // the two were matched, and the reader was unreachable
+    bool is_brief{false};          // that outage may have been packet loss
     bool is_writer_new{false};     // the reader was there first
     bool is_trusted{false};        // the reader is taken to have what the writer holds
     bool is_between_hosts{false};  // packets can be lost, so the evidence can mislead
@@ -90,6 +91,11 @@ class Pair {
 
     // Extends a window that is not settled.
     void open(const Window& window);
+    // The writer has outlived `time`, when the last arrival was `last`, by the longest window.
+    // Brief outages since then do not prolong the doubt about its earlier samples.
+    void on_repaired(MonoTime time, Arrival last) {
+        if (time > last_break_) window_.after = std::max(window_.after, last);
+    }
     // The caller probes the writer. One that has been silent since its last probe is not awaited.
     void ask(const WriterEvidence& known, MonoTime now);
     void on_answer(SequenceRange held, MonoTime now);
@@ -134,6 +140,7 @@ class Pair {
 
     Window window_;
     Phase phase_{Phase::settled};
+    MonoTime last_break_{MonoTime::min()};  // Window::since, except of a brief outage
     MonoTime due_{MonoTime::max()};
     MonoTime probed_{MonoTime::min()};  // for the window
     Answer answer_{Answer::given};

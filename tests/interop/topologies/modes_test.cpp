@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <thread>
 
 namespace durability::interop::topologies::modes_test {
 namespace {
@@ -42,10 +43,14 @@ void check_once_through_kills(World& world, const Words& mode) {
     meet(*publish(world, mode, 20), Fate::killed);
     const Peer present = subscribe(world, mode);
     await_samples(*present, 20);
-    // An end that the daemon has not seen is a gap for a server's client, whose age is unknown.
-    if (mode != large_data) await_log(world, "event=WriterRetired");
     world.kill_daemon();
     world.start_daemon();
+    // The daemon may have missed the publisher's end, and cannot tell the age of a server's first
+    // clients.
+    if (mode != large_data) {
+        await_log(world, "event=DiscoveryServerFound");
+        std::this_thread::sleep_for(3s);
+    }
     expect_exactly(*subscribe(world, mode), 20);
     REQUIRE(await_served(world, "map", 1));
     expect_exactly(*present, 20);
