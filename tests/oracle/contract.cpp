@@ -66,8 +66,11 @@ bool is_unheard_writer(const Model& model, std::size_t reader, std::size_t opera
     // The daemon gives the writer up in an outage, and the reader meets it only afterwards.
     const auto outlasts_lease = [&](const Period& down) {
         const Time meeting = model.scenario.readers[reader].is_remote ? started : down.to;
+        const bool is_met_after_lease = model.scenario.readers[reader].is_remote &&
+                                        down.from + shortest_lease < started && started < down.to;
         return down.from < meeting && down.from + shortest_lease < down.to &&
-               meeting <= written + time_to_rediscover && written < down.to + time_to_rediscover;
+               (is_met_after_lease || meeting <= written + time_to_rediscover) &&
+               written < down.to + time_to_rediscover;
     };
     const auto is_forgotten = [&](Time cut) { return start < cut && cut < started; };
     if (!model.is_kept(operation) || std::ranges::any_of(model.outcome.power_cuts, is_forgotten) ||
@@ -109,8 +112,8 @@ bool is_lost_unnoticed(const Model& model, std::size_t reader, std::size_t opera
            std::ranges::any_of(model.outcome.link_down, hides);
 }
 
-// An outage, or the end of the newer value's writer, has come between the daemon's decision and the
-// repeat behind its older sample.
+// An outage, or the loss of a sample, has come between the daemon's decision and the repeat behind
+// its older sample. The loss is a gap, which also stops the repeat of earlier values.
 bool has_fault_in_join(const Model& model, const Sample& older, std::size_t newer) {
     const Time flight = delivery_time + 2 * model.scenario.link_delay;
     const Period join{older.at - flight, older.at + 2 * flight + wait_for_crashed(model, older.at)};
@@ -120,10 +123,12 @@ bool has_fault_in_join(const Model& model, const Sample& older, std::size_t newe
                (down.overlaps({join.from - flight, join.from}) &&
                 down.to < down.from + time_to_rediscover);
     };
-    const Time written = model.written(newer);
+    for (std::size_t one = newer; one < model.scenario.operations.size(); ++one) {
+        const Time written = model.written(one);
+        if (model.received(one) == never && join.overlaps({written, written})) return true;
+    }
     return std::ranges::any_of(model.outcome.daemon_down, interrupts) ||
-           std::ranges::any_of(model.outcome.link_down, interrupts) ||
-           (model.received(newer) == never && join.overlaps({written, written}));
+           std::ranges::any_of(model.outcome.link_down, interrupts);
 }
 
 }  // namespace

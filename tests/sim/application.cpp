@@ -424,6 +424,9 @@ void Application::dispatch(const wire::Submessage& submessage,
             proxy->second.on_heartbeat(*heartbeat, prefix_, now, out_);
         readers_for(heartbeat->reader, [&](AppReader& reader) {
             reader.own->on_heartbeat(writer, *heartbeat, now.mono, out_, samples_);
+            // Fast DDS answers an empty HEARTBEAT with its position, and suspects no restart.
+            if (heartbeat->last.value == 0 && reader.own->numbering_restarted(writer))
+                reader.own->deny_restart(writer, now.mono, out_);
             take_received(reader);
         });
     } else if (const auto* gap = std::get_if<wire::Gap>(&submessage)) {

@@ -119,11 +119,12 @@ void note_unregister(ServedGroup& group, SourceWriter& source, SequenceNumber nu
     source.last_unregister = number;
 }
 
-// A writer that a link has hidden from the daemon may have dropped the unregister too.
+// A writer that the daemon has not heard for a while may have dropped the unregister too.
 bool may_have_unregistered_unheard(const ServedGroup& group, const SourceWriter& source, Now now) {
+    const bool was_hidden = source.appeared != MonoTime::min() &&
+                            source.is_found_late(now.wall - (now.mono - source.appeared));
     return group.meta.key.keyed && discovery::peer_facts(source.data.vendor).drops_unregistered &&
-           !source.has_written && source.appeared != MonoTime::min() &&
-           source.is_found_late(now.wall - (now.mono - source.appeared));
+           !source.has_written && (was_hidden || source.is_resumed);
 }
 
 }  // namespace

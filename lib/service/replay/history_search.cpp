@@ -62,6 +62,7 @@ void HistorySearch::on_page(const store::SamplesListed& page,
         Decision& decision = reader->decision;
         decision.crossed_after = std::min(decision.crossed_after, page.last_arrival);
         if (unsurveyed_.empty()) {
+            reader->round.note_overwritten(page.overwritten);
             decide(page.samples, reader->round, decision);
         } else if (std::ranges::count(unsurveyed_.begin()->second, reader->data.guid) != 0) {
             reader->round.note_overwritten(page.overwritten);

@@ -214,6 +214,7 @@ RoundInput build_round_input(const ReaderScope& scope,
                      .has_other_groups = groups.size() > 1};
     input.rule.spares_sibling = reader.request.spares_sibling;
     input.reader.created = now - (scope.now - reader.created);
+    input.reader.has_outlived_writer = reader.join.has_outlived_writer();
     input.reader.is_filtered_table = reader.is_filtered_table();
     // Another daemon may have served the reader, in this one's place or before its start.
     input.reader.may_have_any = reader.left_to != unknown_prefix ||

@@ -212,6 +212,7 @@ void Join::ask_survivors(const ReaderScope& scope) {
 void Join::on_end(const ReaderScope& scope, const EndedWriter& ended) {
     if (const auto pair = pairs_.find(ended.writer); pair != pairs_.end()) {
         const bool is_news = !pair->second.has_ended();
+        has_outlived_writer_ = true;
         note_autodispose(scope, pair->second, ended.last_heard);
         pair->second.on_end(ended, doubts_);
         if (is_news) ask_survivors(scope);

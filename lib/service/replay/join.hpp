@@ -132,6 +132,8 @@ class Join {
     // When the reader last acknowledged values of the daemon. min(): not in this run.
     [[nodiscard]] MonoTime served() const { return served_; }
     [[nodiscard]] bool is_reader_silent() const { return silent_since_ != MonoTime::max(); }
+    // Whether a writer that may have sent the reader its history has ended.
+    [[nodiscard]] bool has_outlived_writer() const { return has_outlived_writer_; }
     [[nodiscard]] bool has_open_window() const;
     // Whether the history of a live writer may still follow the values of those sources, or has.
     [[nodiscard]] bool awaits_older_values(const std::set<Guid>& sources) const;
@@ -182,7 +184,8 @@ class Join {
     std::string_view assumption_;
     std::vector<DeliveryAction> probes_;
     std::map<Guid, Arrival> autodisposing_;  // see Progress
-    MonoTime last_exit_{MonoTime::min()};    // of a writer that matched the reader
+    bool has_outlived_writer_{false};
+    MonoTime last_exit_{MonoTime::min()};  // of a writer that matched the reader
 
     // What the daemon has sent.
     MonoTime served_{MonoTime::min()};

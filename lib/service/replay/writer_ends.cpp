@@ -39,7 +39,8 @@ void WriterEnds::on_removed(const EndedWriter& ended, MonoTime now) {
         {.source = ended.source,
          .location = ended.location,
          .last_heard = ended.last_heard,
-         .given_up = std::min(now, after(life.probed, Timing::round_trip)),
+         .given_up =
+             std::max(ended.last_heard, std::min(now, after(life.probed, Timing::round_trip))),
          .is_unheard = ended.is_unheard,
          .has_exited = ended.has_exited,
          .has_true_clock = life.publisher.seen_clock == WriterClock::synchronized});

@@ -379,8 +379,9 @@ bool Round::has_rival(std::uint64_t instance, const OrderedValue& value) const {
     if (!value.order.written.valid()) return false;
     const auto is_rival = [&](const Guid& source, WallTime written) {
         const WriterShare* const share = input_.share(source);
-        const bool may_have =
-            written > input_.reader.created || (share != nullptr && !share->history.empty());
+        const bool has_history =
+            share != nullptr ? !share->history.empty() : input_.reader.has_outlived_writer;
+        const bool may_have = written > input_.reader.created || has_history;
         return source != value.id.writer && may_have && written > to_wall_time(value.order.written);
     };
     const auto is_evicted_rival = [&](const auto& entry) {
@@ -397,7 +398,8 @@ bool Round::has_rival(std::uint64_t instance, const OrderedValue& value) const {
 }
 
 bool Round::is_disputed(const store::ListedSample& sample) const {
-    if (!input_.gaps.doubts_arrivals || input_.writers.size() < 2) return false;
+    if (!input_.gaps.doubts_arrivals || (input_.writers.size() < 2 && overwritten_.empty()))
+        return false;
     const auto is_contested = [&](const OrderedValue& value) {
         return has_rival(sample.instance, value);
     };

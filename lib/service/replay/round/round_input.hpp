@@ -29,6 +29,7 @@ struct ReaderHistory {
     bool has_other_input{false};
     WallTime created{WallTime::max()};  // the reader has no earlier sample, except in a history
     bool is_filtered_table{false};
+    bool has_outlived_writer{false};     // see Join::has_outlived_writer()
     bool may_have_any{false};            // stored sample, from another daemon or through a sibling
     std::map<Guid, Receipt> receipts{};  // by source
     SourceNumbers held{};                // by its request or by Progress::left_to_writers
