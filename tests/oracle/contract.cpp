@@ -112,8 +112,8 @@ bool is_lost_unnoticed(const Model& model, std::size_t reader, std::size_t opera
            std::ranges::any_of(model.outcome.link_down, hides);
 }
 
-// An outage, or the loss of a sample, has come between the daemon's decision and the repeat behind
-// its older sample. The loss is a gap, which also stops the repeat of earlier values.
+// An outage, or the end of the newer value's writer, has come between the daemon's decision and the
+// repeat behind its older sample.
 bool has_fault_in_join(const Model& model, const Sample& older, std::size_t newer) {
     const Time flight = delivery_time + 2 * model.scenario.link_delay;
     const Period join{older.at - flight, older.at + 2 * flight + wait_for_crashed(model, older.at)};
@@ -123,12 +123,10 @@ bool has_fault_in_join(const Model& model, const Sample& older, std::size_t newe
                (down.overlaps({join.from - flight, join.from}) &&
                 down.to < down.from + time_to_rediscover);
     };
-    for (std::size_t one = newer; one < model.scenario.operations.size(); ++one) {
-        const Time written = model.written(one);
-        if (model.received(one) == never && join.overlaps({written, written})) return true;
-    }
+    const Time written = model.written(newer);
     return std::ranges::any_of(model.outcome.daemon_down, interrupts) ||
-           std::ranges::any_of(model.outcome.link_down, interrupts);
+           std::ranges::any_of(model.outcome.link_down, interrupts) ||
+           (model.received(newer) == never && join.overlaps({written, written}));
 }
 
 }  // namespace

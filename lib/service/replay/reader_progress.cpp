@@ -39,7 +39,9 @@ void ReaderProgress::restore(const store::Record& record, bool is_new_participan
         }
     } else if (auto stored = decode_progress(record.key, record.value)) {
         lost_.emplace(stored->process, now);
-        processes_[{stored->replay_writer, stored->process}].readers = std::move(stored->readers);
+        Process& process = processes_[{stored->replay_writer, stored->process}];
+        process.readers = std::move(stored->readers);
+        process.is_unseen = true;
     } else if (auto had = decode_acknowledged(record.key, record.value)) {
         // The record has outlived its process's progress.
         const auto process = processes_.find({had->replay_writer, had->process});
@@ -160,8 +162,11 @@ void ReaderProgress::on_participant_lost(const GuidPrefix& process,
                                          const GuidPrefix& participant,
                                          MonoTime last_heard) {
     for (const EntityId writer : writers_of(process)) {
-        for (auto& [reader, progress] : processes_.at({writer, process}).readers) {
-            if (reader.prefix == participant) progress.go(arrivals_.at(last_heard));
+        Process& known = processes_.at({writer, process});
+        for (auto& [reader, progress] : known.readers) {
+            const Arrival reached = known.is_unseen ? progress.reached : store::max_arrival;
+            if (reader.prefix == participant)
+                progress.go(std::min(reached, arrivals_.at(last_heard)));
         }
         save({writer, process});
     }

@@ -53,7 +53,9 @@ class ReaderProgress {
     [[nodiscard]] const Progress* find(const DeliveryKey& key, const Guid& reader) const;
     // The reader's progress, which is created if need be. save() stores a change.
     [[nodiscard]] Progress& of(const DeliveryKey& key, const Guid& reader) {
-        return processes_[key].readers[reader];
+        Process& process = processes_[key];
+        process.is_unseen = false;
+        return process.readers[reader];
     }
     // The processes that pass the test were present in the last run, and are still not found. The
     // next run must not take them for having the arrivals after that one.
@@ -94,6 +96,7 @@ class ReaderProgress {
         Buffer acknowledged;                          // as it was saved
         std::optional<rtps::ReplayNumbers> restored;  // until take_numbers()
         ArrivalSet open_tails;
+        bool is_unseen{false};  // in this run; see Progress::reached
     };
     void erase(const DeliveryKey& key);
 

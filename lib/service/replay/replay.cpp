@@ -284,6 +284,10 @@ void Replay::on_record_saved(const store::RecordSaved& saved, Now now) {
 void Replay::on_stop(MonoTime now) {
     for (const auto& [key, delivery] : deliveries_.all())
         deliveries_.find(key)->on_stop(now);
+    for (const auto& [handle, has_news] : written_) {
+        const ServedGroup* const group = context_.groups.find(handle);
+        if (group != nullptr) note_unreached(*group, now);
+    }
 }
 
 // --- time

@@ -14,7 +14,7 @@ ArrivalRange arrivals_of(const store::ListedSample& sample) {
 
 void add_to_send(const store::ListedSample& sample, const Round& round, Decision& decision) {
     invariant(!sample.is_expired && !round.writer(sample.id.writer).is_foreign &&
-                  !is_vetoed(sample, round),
+                  (!is_vetoed(sample, round) || corrects_daemon(sample, round)),
               "a sample that is sent is current, within the reader's reach, and not vetoed");
     ArrivalRange range = arrivals_of(sample);
     decision.owed.add(range);
@@ -88,7 +88,7 @@ void decide(std::span<const store::ListedSample> page, Round& round, Decision& d
         } else if (verdict == Verdict::deferred || input.gaps.has_unrecorded_writer ||
                    !needs_repeat(sample, round)) {
             add_skipped(sample, verdict, round, decision);
-        } else if (is_vetoed(sample, round)) {
+        } else if (is_vetoed(sample, round) && !corrects_daemon(sample, round)) {
             verdict = Verdict::vetoed;
             add_skipped(sample, verdict, round, decision);
         } else {

@@ -23,8 +23,7 @@ bool precedes_gap(const store::ListedSample& sample, const Round& round) {
     const OrderingRule& rule = round.input().rule;
     return std::ranges::any_of(round.input().gaps.values, [&](const OrderedValue& gap) {
         const auto is_newer = [&](const OrderedValue& one) {
-            return rule.outdates(one, gap) && !round.writer(one.id.writer).has_other_type &&
-                   !round.newest().outdates(rule, sample.instance, one, store::max_arrival);
+            return rule.outdates(one, gap) && !round.writer(one.id.writer).has_other_type;
         };
         return rule.outdates(gap, round.value_of(sample)) &&
                (rule.drops_older() || !round.newest().has(sample.instance, is_newer));

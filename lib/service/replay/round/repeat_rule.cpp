@@ -46,21 +46,27 @@ bool follows_other_group(const Sample& sample, const Round& round) {
            });
 }
 
+// Whether the last value of the instance that an earlier round has sent is older than the sample.
+bool follows_sent(const Sample& sample, const Round& round) {
+    const RoundInput& input = round.input();
+    const auto& all = input.reader.doubts.order.sent;
+    const auto last = all.find(input.rule.series_of(sample.instance, sample.id.writer));
+    if (last == all.end()) return false;
+    OrderedValue sent = round.value_of(last->second);
+    sent.is_live = sent.is_live || round.is_map_of_silent(last->second);
+    // A value that counts as a write-dispose now may have been sent before its writer's end.
+    OrderedValue as_written = sent;
+    as_written.is_dispose = last->second.lifecycle != Lifecycle::data;
+    return must_follow(sample, sent, round) || must_follow(sample, as_written, round);
+}
+
 // Whether the daemon may have sent an older value after the sample, in an earlier round.
 bool is_crossed_by_daemon(const Sample& sample, const Round& round) {
     const RoundInput& input = round.input();
     const Reordering& order = input.reader.doubts.order;
     const WriterShare* const share = input.share(sample.id.writer);
     if (share != nullptr && round.value_of(sample).id.number > share->fence) return false;
-    const auto last = order.sent.find(input.rule.series_of(sample.instance, sample.id.writer));
-    if (last != order.sent.end()) {
-        OrderedValue sent = round.value_of(last->second);
-        sent.is_live = sent.is_live || round.is_map_of_silent(last->second);
-        // A value that counts as a write-dispose now may have been sent before its writer's end.
-        OrderedValue as_written = sent;
-        as_written.is_dispose = last->second.lifecycle != Lifecycle::data;
-        if (must_follow(sample, sent, round) || must_follow(sample, as_written, round)) return true;
-    }
+    if (follows_sent(sample, round)) return true;
     // The reader of a log keeps all values, so only its dispose state can be wrong.
     return (sample.arrival > order.unknown_after || order.overtaken.contains(sample.id.writer)) &&
            (input.rule.kind != OrderingRule::Kind::log || round.has_dispose(sample.instance));
@@ -84,6 +90,11 @@ bool is_crossed_by_history(const Sample& sample, const Guid& source, const Round
 }
 
 }  // namespace
+
+bool corrects_daemon(const store::ListedSample& sample, const Round& round) {
+    return (round.follows_chosen(sample) || follows_sent(sample, round)) &&
+           !round.is_disputed(sample);
+}
 
 bool needs_repeat(const store::ListedSample& sample, const Round& round) {
     const RoundInput& input = round.input();
