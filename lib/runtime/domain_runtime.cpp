@@ -73,6 +73,7 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
     store_options.sync = config.store.sync.policy;
     store_options.limits = config.limits;
     store_options.load_later = true;
+    store_options.index_floor = store::usual_index_floor;
     store_options.key_finders = service::key_finders(config);
     store_options.has_members = !membership_of(config, host_name()).others.empty();
     store_options.versions = default_versions;

@@ -3,6 +3,7 @@
 #include "types/topic_keys.hpp"
 
 #include "base/strings.hpp"
+#include "durability/version.hpp"
 #include "store/log/layout.hpp"
 #include "store/store.hpp"
 #include "store/store_reader.hpp"
@@ -60,7 +61,9 @@ StoreAtRest& StoreAtRest::operator=(StoreAtRest&&) noexcept = default;
 StoreAtRest::~StoreAtRest() = default;
 
 store::KeyFinders keys_by_type() {
-    return [](const GroupMeta& meta) { return types::key_finder(meta, {}); };
+    return [](const GroupMeta& meta) {
+        return store::KeyFinder{types::key_finder(meta, {}), std::string(version())};
+    };
 }
 
 Result<StoreAtRest> StoreAtRest::open(store::FileSystem& files, const DomainFolder& folder) {

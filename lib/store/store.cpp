@@ -2,6 +2,7 @@
 
 #include "model/map_topics.hpp"
 #include "store/maintenance/expiry.hpp"
+#include "store/maintenance/indexer.hpp"
 #include "store/maintenance/pin_scrubber.hpp"
 #include "store/operations/pin_imports.hpp"
 #include "store/operations/put_table.hpp"
@@ -10,6 +11,7 @@
 #include "store/operations/writer_clone.hpp"
 #include "store/read/describe.hpp"
 #include "store/read/history_check.hpp"
+#include "store/read/large_reads.hpp"
 #include "store/read/map_versions.hpp"
 #include "store/read/purge_choice.hpp"
 #include "store/read/topics.hpp"
@@ -38,6 +40,7 @@ struct Store::Impl : LoadedStore {
     Quota quota{files, options, groups, segments, versions};
     StoreClock clock{records, arrivals};
     SampleReader reader{context, arrivals};
+    LargeReads large_reads{reader};
     GroupHealth health{{context, records, recent, lock}};
     SegmentWriter writer{{context, quota, queue, health}};
     Committer committer{{context, records, recent, lock, arrivals, health, writer, queue}};
@@ -51,6 +54,7 @@ struct Store::Impl : LoadedStore {
     VersionSaver saver{{context, records, lock, clock, versions, takeovers, quota, buffer}};
     VersionMover mover{{context, lock, versions, quota}};
     PinScrubber scrubber{files, versions};
+    Indexer indexer{context, quota};
     UnpinLog unpins{records, versions, committer};
     VersionKeeper keeper{{context, records, lock, clock, versions, saver, mover, unpins}};
     PinImports pin_imports{{context, clock, versions, saver, unpins}};
@@ -116,7 +120,7 @@ struct Store::Impl : LoadedStore {
     void execute(const WriterRestarted& command, Out& out) { writers.restarted(command, out); }
     void execute(const UpdateOwners& command, Out& out) { writers.update_owners(command, out); }
     void execute(const ListSamples& command, Out& out) { out.push_back(reader.list(command)); }
-    void execute(const ReadSamples& command, Out& out) { out.push_back(reader.read(command, out)); }
+    void execute(ReadSamples& command, Out& out) { large_reads.read(std::move(command), out); }
     void execute(const ListInstances& command, Out& out) {
         out.push_back(reader.list_instances(command, out));
     }
@@ -188,6 +192,7 @@ struct Store::Impl : LoadedStore {
         expiry.sweep(command, out);
         keeper.expire();
         scrubber.on_sweep(command.mono);
+        indexer.on_sweep();
         if (quota.free_space(StorageKind::disk) > 0) writer.write_all_commit_frames(out);
         queue.consider_all();
         review_limits(out);
@@ -235,6 +240,7 @@ struct Store::Impl : LoadedStore {
         StoreStatus result = status_of(context, queue, committer.is_disk_stuck(), totals_only);
         result.highest_use.raise_to(quota.highest_use());
         result.disk_bytes += records.size() + recent.size() + versions.bytes(StorageKind::disk);
+        result.disk_bytes += indexer.bytes();
         result.memory_bytes += versions.bytes(StorageKind::memory);
         if (!totals_only) {
             result.map_versions = list_map_versions(context, versions);
@@ -355,6 +361,7 @@ struct Store::Impl : LoadedStore {
             "each log is synced, or its topic is degraded");
         writer.write_all_commit_frames(out);
         if (auto done = records.sync(); !done && result) result = done;
+        if (!recovery.is_loading() && !recovery.has_failed()) indexer.on_close();
         health.check_folders(out);
         return result;
     }
@@ -503,18 +510,23 @@ void Store::retry(std::vector<Completion>& out) {
 bool Store::work_due() const {
     return !impl_->lock.is_lost() &&
            (impl_->recovery.is_loading() || impl_->compactor.work_due() || impl_->puts.work_due() ||
-            impl_->saver.work_due() || impl_->scrubber.work_due());
+            impl_->saver.work_due() || impl_->scrubber.work_due() || impl_->indexer.work_due() || impl_->large_reads.work_due());
 }
 bool Store::is_crowded() const {
     return !impl_->recovery.is_loading() && impl_->compactor.is_crowded();
 }
 void Store::do_slice(std::vector<Completion>& out) {
     if (!work_due()) return;
+    const bool is_reading = impl_->large_reads.work_due();
+    if (is_reading) impl_->large_reads.do_slice(out);
     impl_->puts.do_slice(out);
     if (impl_->saver.work_due()) return impl_->saver.do_slice(out);
     if (!impl_->recovery.is_loading()) {
-        const bool scrubs = impl_->scrubber.work_due() && !impl_->compactor.work_due();
-        return scrubs ? impl_->scrubber.do_slice() : impl_->compactor.do_slice(out);
+        if (impl_->compactor.work_due()) return impl_->compactor.do_slice(out);
+        if (is_reading) return;  // the checks can wait
+        if (impl_->scrubber.work_due()) return impl_->scrubber.do_slice();
+        if (impl_->indexer.work_due()) impl_->indexer.do_slice(out);
+        return;
     }
     Group* const loaded = impl_->recovery.load_slice(out);
     if (loaded == nullptr) return;
@@ -532,6 +544,13 @@ void Store::on_slow_disk(bool report, std::vector<Completion>& out) {
 }
 Status Store::close(std::vector<Completion>& out) {
     return impl_->close(out);
+}
+
+bool Store::index_after_close(std::vector<Completion>& out) {
+    if (impl_->lock.is_lost() || !impl_->indexer.work_due()) return false;
+    impl_->indexer.do_slice(out);
+    impl_->health.check_folders(out);
+    return true;
 }
 
 void Store::execute(Command command, std::vector<Completion>& out) {

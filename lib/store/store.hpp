@@ -99,7 +99,7 @@ class Store {
     // synced them the group is healed.
     void retry(std::vector<Completion>& out);
 
-    // A group is to be loaded, a version to be copied or read, or a compaction need not wait for a
+    // A group is to be loaded, a version to be copied or read, a segment to be indexed, a large sample to be read, or a compaction need not wait for a
     // job; do_slice() does a bounded part of it (one log; about a megabyte).
     [[nodiscard]] bool work_due() const;
     void do_slice(std::vector<Completion>& out);
@@ -112,6 +112,8 @@ class Store {
     // Syncs everything, writes the last commit frames. Nothing may be executed afterwards. An error
     // says that something could not be synced; the store is then as after a power cut.
     Status close(std::vector<Completion>& out);
+    // One slice of the indexing that shortens the next start. False: none is left.
+    [[nodiscard]] bool index_after_close(std::vector<Completion>& out);
 
     // Checks the state of every part with invariant(). For tests: it walks all tables.
     void check_invariants() const;

@@ -33,6 +33,9 @@ constexpr auto idle_after = std::chrono::milliseconds{200};
 // And so often while other topics keep the store busy.
 constexpr auto commit_frames_every = std::chrono::seconds{1};
 
+// Enough for a gigabyte from the page cache.
+constexpr auto indexing_at_stop = std::chrono::seconds{1};
+
 void name_thread(const char* name) {
     std::ignore = ::pthread_setname_np(::pthread_self(), name);
 }
@@ -392,6 +395,9 @@ void StoreThread::Impl::run() {
             degraded.event.kind = EventKind::StoreDegraded;
             degraded.event.fields = {{"reason", closed.error().text()}};
             out.push_back(std::move(degraded));
+        }
+        const SteadyTime indexed = steady_now() + indexing_at_stop;
+        while (steady_now() < indexed && store->index_after_close(out)) {
         }
         hand_over();
         store.reset();

@@ -58,6 +58,7 @@ class Workload {
     }
     static void set_up(StoreWorld& world, SyncPolicy sync) {
         world.options.segment_bytes = 4096;
+        world.options.index_floor = 200;
         world.options.compaction_floor = 400;
         // recent.log is used, and begun anew now and then.
         world.options.logs_to_back_up = 2;

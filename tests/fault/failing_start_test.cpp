@@ -43,6 +43,7 @@ class Day {
   public:
     Day(FirstEnd end, bool uses_write_ahead_log) {
         world_.options.segment_bytes = 4096;
+        world_.options.index_floor = 200;
         world_.options.compaction_floor = 300;
         world_.options.logs_to_back_up = uses_write_ahead_log ? 1 : 1'000;
         REQUIRE(start());

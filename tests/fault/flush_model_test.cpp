@@ -46,6 +46,7 @@ class Trial {
   public:
     explicit Trial(std::uint64_t seed) : random_(seed) {
         world_.options.segment_bytes = 4096;
+        world_.options.index_floor = 200;
         world_.options.compaction_floor = below(2) == 0 ? 300 : 2000;
         world_.options.logs_to_back_up = 1 + below(3);
         world_.options.sync = below(4) == 0 ? SyncPolicy::interval : SyncPolicy::commit;

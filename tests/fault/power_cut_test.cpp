@@ -82,6 +82,7 @@ void run_script(StoreWorld& world, Promise& promise, Sent& sent) {
 
 void small_files(StoreWorld& world) {
     world.options.segment_bytes = 4096;
+    world.options.index_floor = 200;
     world.options.compaction_floor = 300;
     // recent.log is used, and full now and then.
     world.options.logs_to_back_up = 2;

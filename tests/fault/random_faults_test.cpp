@@ -34,6 +34,7 @@ class Schedule {
         keeps_all_ = below(2) == 0;
         longest_row_ = below(2) == 0 ? 1 : 8;
         world_.options.segment_bytes = 4096;
+        world_.options.index_floor = 200;
         world_.options.compaction_floor = below(2) == 0 ? 300 : 2000;
         world_.options.logs_to_back_up = 1 + below(3);
         if (below(2) == 0) world_.options.limits.uncommitted_bytes = 16U << 10U;
@@ -86,6 +87,7 @@ class Schedule {
         } else if (dice < 70) {
             go_on_with_job();
         } else if (dice < 78) {
+            if (dice < 73) world_.store->execute(Sweep{wall_at(1'800'000'000), {}}, world_.out);
             for (int slices = 0; slices < 3 && world_.store->work_due(); ++slices)
                 world_.store->do_slice(world_.out);
             world_.store->settle(world_.out);

@@ -60,6 +60,7 @@ class Day {
   public:
     explicit Day(std::uint64_t seed) : random_(seed) {
         world_.options.segment_bytes = 4096;
+        world_.options.index_floor = 200;
         world_.options.compaction_floor = below(2) == 0 ? 300 : 2000;
         world_.options.logs_to_back_up = 1;
         world_.options.limits.reserve_disk = 64U << 10U;

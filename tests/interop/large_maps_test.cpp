@@ -3,6 +3,8 @@
 
 #include <catch2/catch.hpp>
 
+#include <fstream>
+
 namespace durability::interop::large_maps_test {
 namespace {
 
@@ -34,6 +36,15 @@ void start_packaged(World& world) {
     world.start_daemon();
 }
 
+std::uint64_t bytes_read_by(const test::Process& process) {
+    std::ifstream counters("/proc/" + std::to_string(process.pid()) + "/io");
+    std::string name;
+    std::uint64_t bytes = 0;
+    counters >> name >> bytes;
+    REQUIRE(name == "rchar:");
+    return bytes;
+}
+
 // Crash cover cannot hold the map, so the operator follows the advice of the status.
 void keep_large_map(Vendor vendor, std::size_t size, std::string_view limits) {
     CAPTURE(name(vendor));
@@ -52,7 +63,9 @@ void keep_large_map(Vendor vendor, std::size_t size, std::string_view limits) {
     world.stop_daemon();
     CHECK_THAT(world.daemon().output(), !Contains("Stalled"));
     world.start_daemon();
+    CHECK(bytes_read_by(world.daemon()) < size / 10);
     CHECK(flaws(*world.subscriber(vendor, of_map({"--expect", "1", "--quiet"})), 1).empty());
+    CHECK(bytes_read_by(world.daemon()) > size);
 }
 
 }  // namespace

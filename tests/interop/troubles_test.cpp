@@ -139,7 +139,7 @@ TEST_CASE("trouble: a damaged store", "[explain]") {
     world.start_daemon();
     check(world,
           {},
-          {"/map: 1 file of the topic was damaged and quarantined",
+          {"/map: 1 file of the topic was damaged, so samples are missing",
            "To do: stop the daemon and run 'sudo durabilityctl repair'"});
     world.stop_daemon();
 }

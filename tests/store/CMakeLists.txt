@@ -7,7 +7,8 @@ durabilityd_add_test(durability_store_test PROGRAM unit_tests LABELS unit
         group_removal_test.cpp resume_test.cpp moving_test.cpp recent_test.cpp healing_test.cpp
         put_test.cpp writer_qos_test.cpp formats_test.cpp quota_test.cpp committer_test.cpp compactor_test.cpp
         bad_days_test.cpp flush_test.cpp version_test.cpp listing_test.cpp newer_format_test.cpp eviction_order_test.cpp
-        arbiter_test.cpp memory_version_test.cpp record_schema_test.cpp real_sync_test.cpp
+        arbiter_test.cpp memory_version_test.cpp record_schema_test.cpp real_sync_test.cpp index_test.cpp
+        large_read_test.cpp
     LIBS durability_store_world durability::service)
 
 durabilityd_add_test(durability_store_thread_test PROGRAM thread_tests LABELS unit threads

@@ -80,13 +80,13 @@ std::vector<ReadSample> read_all(StoreWorld& world,
 KeyFinders first_four_octets() {
     return [](const GroupMeta& meta) -> KeyFinder {
         if (meta.type_objects.empty()) return {};
-        return [](const SampleMeta& sample, ByteView payload) -> std::optional<InstanceKey> {
+        return {[](const SampleMeta& sample, ByteView payload) -> std::optional<InstanceKey> {
             if (sample.payload_kind == PayloadKind::none) return sample.key;
             if (payload.size() < 8) return std::nullopt;
             InstanceKey key;
             std::copy_n(payload.begin() + 4, 4, key.hash.begin());
             return key;
-        };
+        }};
     };
 }
 

@@ -32,6 +32,7 @@ class Trial {
         // With one writer there is one log, and a crash leaves a beginning of what was appended.
         writers_ = below(2) == 0 ? 1 : 3;
         world_.options.segment_bytes = 4096;
+        world_.options.index_floor = 200;
         world_.options.compaction_floor = 300;
         world_.options.logs_to_back_up = 1 + below(3);
         world_.options.sync = below(4) == 0 ? SyncPolicy::interval : SyncPolicy::commit;

@@ -86,6 +86,8 @@ bool StoreWorld::close() {
     if (!store) return false;
     sync();
     const auto done = store->close(out);
+    while (store->index_after_close(out)) {
+    }
     store.reset();
     return done.has_value();
 }

@@ -77,6 +77,7 @@ using Names = std::map<std::string, std::shared_ptr<Node>>;
 
 struct FaultyFileSystem::State {
     mutable std::mutex mutex;
+    std::uint64_t bytes_read{0};
     Names live;
     Names durable;
     std::set<std::string> directories{""};
@@ -165,6 +166,7 @@ class FaultyFile final : public store::File {
         if (offset >= node_->live.size()) return std::size_t{0};
         const std::size_t count = std::min<std::size_t>(out.size(), node_->live.size() - offset);
         if (!out.empty()) std::memcpy(out.data(), node_->live.data() + offset, count);
+        state_->bytes_read += count;
         return count;
     }
     Status write(std::uint64_t offset, ByteView bytes) override {
@@ -439,6 +441,11 @@ Result<std::unique_ptr<store::Lease>> FaultyFileSystem::lock(const std::string& 
 std::uint64_t FaultyFileSystem::calls() const {
     const std::lock_guard lock(state_->mutex);
     return state_->calls;
+}
+
+std::uint64_t FaultyFileSystem::bytes_read() const {
+    const std::lock_guard lock(state_->mutex);
+    return state_->bytes_read;
 }
 
 std::uint64_t FaultyFileSystem::calls(Call kind) const {

@@ -59,6 +59,7 @@ class FaultyFileSystem final : public store::FileSystem {
     // Calls made so far.
     [[nodiscard]] std::uint64_t calls() const;
     [[nodiscard]] std::uint64_t calls(Call kind) const;
+    [[nodiscard]] std::uint64_t bytes_read() const;
     // The call with this number (from 1) and, with `onwards`, every later one fails. A failing
     // write may have written a part.
     void fail_at(std::uint64_t number, int reason, bool onwards = false);

@@ -195,6 +195,7 @@ void PayloadFetcher::request(Now now) {
         command.group = delivery->group().handle;
         command.arrivals = std::move(wanted.arrivals);
         command.now = now.wall;
+        command.in_slices = true;
         requests_[command.ticket] = {wanted.replay_writer, wanted.reader, command.max_octets};
         rate_.spend(command.max_octets, now.mono);
         context_.commands.emplace_back(std::move(command));

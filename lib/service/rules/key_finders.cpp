@@ -2,7 +2,11 @@
 
 #include "types/topic_keys.hpp"
 
+#include "durability/version.hpp"
 #include "service/rules/contract_resolver.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 namespace durability::service {
 
@@ -13,7 +17,9 @@ std::vector<std::string> key_layout(const Config& config, const GroupKey& key) {
 
 store::KeyFinders key_finders(const Config& config) {
     return [config](const GroupMeta& meta) {
-        return types::key_finder(meta, key_layout(config, meta.key));
+        const std::vector<std::string> layout = key_layout(config, meta.key);
+        return store::KeyFinder{types::key_finder(meta, layout),
+                                fmt::format("{}{}", version(), fmt::join(layout, "\n"))};
     };
 }
 

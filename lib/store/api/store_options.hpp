@@ -15,6 +15,9 @@ namespace durability::store {
 // The greatest that limits.sample_size can be.
 inline constexpr std::uint64_t largest_sample = 1ULL << 30U;
 
+// See StoreOptions::index_floor. A slow card reads this much in under 0.1 s.
+inline constexpr std::uint64_t usual_index_floor = 1ULL << 20U;
+
 using Digest = std::array<std::uint8_t, 16>;
 
 struct StoreOptions {
@@ -27,6 +30,9 @@ struct StoreOptions {
     std::uint64_t segment_bytes{64ULL << 20U};
     // A log is rewritten when its dead bytes exceed this and outweigh its live ones.
     std::uint64_t compaction_floor{1ULL << 20U};
+    // A segment on disk gets an index, or a longer one, for this many new bytes. 0: no index is
+    // read or written.
+    std::uint64_t index_floor{0};
     // So many logs that wait for the disk together are not synced one by one (recent_file.hpp).
     std::size_t logs_to_back_up{4};
     // open() reads metadata only; do_slice() reads the groups, log by log, those first for which an

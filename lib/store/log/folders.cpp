@@ -19,6 +19,10 @@ std::string buffer_folder_of(const StoreOptions& options, const GroupHash& group
     return join(options.memory_directory, buffer_folder_name(group));
 }
 
+std::string index_folder_of(const StoreOptions& options) {
+    return join(options.disk_directory, layout::index);
+}
+
 Status write_file(FileSystem& files, const std::string& path, ByteView content, bool sync) {
     const auto file = files.open(path, OpenMode::create);
     if (!file) return tl::unexpected(file.error());

@@ -15,6 +15,7 @@ namespace durability::store {
                                     StorageKind storage);
 
 [[nodiscard]] std::string buffer_folder_of(const StoreOptions& options, const GroupHash& group);
+[[nodiscard]] std::string index_folder_of(const StoreOptions& options);
 
 // Creates or empties the file, and writes it as a whole.
 Status write_file(FileSystem& files, const std::string& path, ByteView content, bool sync);

@@ -56,6 +56,8 @@ class LogFile {
     [[nodiscard]] Safety safety() const { return safety_; }
     [[nodiscard]] std::uint64_t size() const { return size_; }
     [[nodiscard]] std::uint64_t safe() const { return safe_; }
+    // The bytes that the file itself keeps through a power cut.
+    [[nodiscard]] std::uint64_t durable() const { return std::min(safe_, synced_); }
     [[nodiscard]] std::uint64_t end() const { return size_ + batch_.size(); }
     [[nodiscard]] bool failed() const { return failed_; }
     [[nodiscard]] bool exists() const { return exists_; }

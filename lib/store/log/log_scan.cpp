@@ -186,11 +186,9 @@ class Walk {
     Step take(const Frame& frame) {
         const std::uint64_t at = result_.good_end;
         if (frame.header.kind == FrameKind::commit) {
-            const auto commit = decode_commit(frame.body);
-            if (!commit || commit->length > commit->offset)
-                return {TailVerdict::damaged, "commit frame not valid"};
-            // Moved here with frames that another file did not take, it speaks about that file.
-            if (commit->offset == at) result_.covered = std::max(result_.covered, commit->length);
+            const auto covered = covered_by(at, frame.body);
+            if (!covered) return {TailVerdict::damaged, "commit frame not valid"};
+            result_.covered = std::max(result_.covered, *covered);
         }
         if (frame.header.kind == FrameKind::set) {
             const auto set = decode_set(frame.body);
@@ -265,6 +263,13 @@ std::string_view name(TailVerdict verdict) {
     return "?";
 }
 
+std::optional<std::uint64_t> covered_by(std::uint64_t offset, ByteView commit) {
+    const auto frame = decode_commit(commit);
+    if (!frame || frame->length > frame->offset) return std::nullopt;
+    // Moved here with frames that another file did not take, it speaks about that file.
+    return frame->offset == offset ? frame->length : 0;
+}
+
 std::string newer_format_reason(std::uint32_t format) {
     return fmt::format("the file has store format {}{}, and this release reads up to format {}",
                        format,
@@ -290,7 +295,7 @@ Result<FoundHeader> read_header(File& file) {
     return found;
 }
 
-Result<ScanResult> scan_file(File& file, const OnFrame& on_frame) {
+Result<ScanResult> scan_file(File& file, const OnFrame& on_frame, const ScanStart& start) {
     const auto size = file.size();
     if (!size) return tl::unexpected(size.error());
     const auto front = read_header(file);
@@ -298,7 +303,7 @@ Result<ScanResult> scan_file(File& file, const OnFrame& on_frame) {
     const auto [verdict, reason] = judge_header(front->verdict);
     const bool is_good = verdict == TailVerdict::clean;
     ScanResult result{
-        verdict, is_good ? file_header_size : 0, *size, 0, 0, reason, front->header, is_good};
+        verdict, is_good ? start.offset : 0, *size, 0, start.covered, reason, front->header, is_good};
     if (auto done = Walk(file, result, on_frame).run(); !done) return tl::unexpected(done.error());
     return result;
 }

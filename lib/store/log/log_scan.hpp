@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -39,6 +40,14 @@ struct ScanResult {
     bool header_read{false};
 };
 
+// Where a scan begins, if the frames before that are known.
+struct ScanStart {
+    std::uint64_t offset{file_header_size};
+    std::uint64_t covered{0};  // see ScanResult
+};
+// The length that the commit frame at `offset` vouches for. Nothing: the frame is not valid.
+[[nodiscard]] std::optional<std::uint64_t> covered_by(std::uint64_t offset, ByteView commit);
+
 // For a file with the verdict `newer`; `format` is that of its header. The text is both sentences.
 [[nodiscard]] std::string newer_format_reason(std::uint32_t format);
 inline constexpr std::string_view newer_format_cure =
@@ -63,7 +72,7 @@ using OnFrame = std::function<bool(std::uint64_t offset, const FrameHeader& head
 
 // Errors are those of reading the file.
 [[nodiscard]] Result<ScanResult> scan_file(File& file, FrameSink& sink);
-[[nodiscard]] Result<ScanResult> scan_file(File& file, const OnFrame& on_frame);
+[[nodiscard]] Result<ScanResult> scan_file(File& file, const OnFrame& on_frame, const ScanStart& start = {});
 Result<ScanResult> scan_path(FileSystem& files, const std::string& path, const OnFrame& on_frame);
 
 }  // namespace durability::store

@@ -28,6 +28,8 @@ constexpr std::uint64_t max_hole = 4U << 10U;
 constexpr std::uint64_t max_read = 1U << 20U;
 // Twenty nodes that start together and want the same map.
 constexpr std::uint64_t large_sample = 1U << 20U;
+// As much as one answer with smaller samples has.
+constexpr std::uint64_t sliced_sample = 4U << 20U;
 
 // An operation that came without its key.
 bool lacks_key(const SampleMeta& meta) {
@@ -233,7 +235,21 @@ SamplesListed SampleReader::list(const ListSamples& command) {
     return answer;
 }
 
-SamplesRead SampleReader::read(const ReadSamples& command, Out& out) {
+std::optional<FrameStream> SampleReader::open_large(const ReadSamples& command) {
+    if (!command.in_slices || command.arrivals.empty() || !groups_.contains(command.group))
+        return std::nullopt;
+    const Arrival arrival = command.arrivals.front();
+    const bool is_cached = last_large_.arrival == arrival && !last_large_bytes_.expired();
+    const auto wanted = find_wanted(*groups_[command.group], {0, command.group, {arrival}});
+    if (is_cached || wanted.empty() || wanted.front().entry.payload_size < sliced_sample)
+        return std::nullopt;
+    const Wanted& large = wanted.front();
+    Segment& segment = segments_[large.entry.log];
+    if (segment.file.failed() || !segments_.open(segment)) return std::nullopt;
+    return FrameStream(segment.file.file, segment.file.salt(), large.begin(), large.end());
+}
+
+SamplesRead SampleReader::read(const ReadSamples& command, Out& out, CheckedFrame first) {
     SamplesRead answer{command.ticket, command.group, {}, nullptr};
     auto buffers = std::make_shared<std::vector<Buffer>>();
     answer.samples.resize(command.arrivals.size());
@@ -259,7 +275,13 @@ SamplesRead SampleReader::read(const ReadSamples& command, Out& out) {
         answer.samples.front() = last_large_;
         answer.bytes = shared;
     } else {
-        read_frames(group, wanted, answer.samples, *buffers, out);
+        if (SampleFrame frame; is_large && decode_sample(first.header.flags, first.body, frame) &&
+                               frame.arrival == command.arrivals.front()) {
+            fill_sample(group, wanted.front(), frame, answer.samples.front());
+            buffers->push_back(std::move(first.body));
+        } else {
+            read_frames(group, wanted, answer.samples, *buffers, out);
+        }
         read_siblings(group, wanted, answer.samples, *buffers, out);
         if (is_large && answer.samples.front().retained) {
             last_large_ = answer.samples.front();

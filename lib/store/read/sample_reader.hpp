@@ -2,10 +2,12 @@
 // call. Caches the last large sample.
 #pragma once
 
+#include "store/log/frame_stream.hpp"
 #include "store/tables/arrival_counter.hpp"
 #include "store/tables/instances.hpp"
 
 #include <memory>
+#include <optional>
 #include <unordered_map>
 #include <vector>
 
@@ -20,13 +22,22 @@ struct Wanted;
                            const SampleIndex::Entry& entry,
                            WallTime now);
 
+// A frame whose checksums hold.
+struct CheckedFrame {
+    FrameHeader header{};
+    Buffer body{};
+};
+
 class SampleReader : private StoreContext {
   public:
     SampleReader(const StoreContext& context, const ArrivalCounter& arrivals)
         : StoreContext(context), arrivals_(arrivals) {}
 
     [[nodiscard]] SamplesListed list(const ListSamples& command);
-    [[nodiscard]] SamplesRead read(const ReadSamples& command, Out& out);
+    // The frame of the command's first sample, if reading that at once would hold up other work.
+    [[nodiscard]] std::optional<FrameStream> open_large(const ReadSamples& command);
+    // `first`: what was read from open_large(), if anything.
+    [[nodiscard]] SamplesRead read(const ReadSamples& command, Out& out, CheckedFrame first = {});
     [[nodiscard]] InstancesListed list_instances(const ListInstances& command, Out& out);
     // Extracts the keys of samples that were stored before their type was known.
     [[nodiscard]] FoundKeys read_missing_keys(const Group& group, Out& out);

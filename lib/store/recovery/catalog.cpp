@@ -75,7 +75,7 @@ class GroupLoader::Sink {
     bool operator()(std::uint64_t offset, const FrameHeader& header, ByteView body) {
         switch (header.kind) {
             case FrameKind::sample:
-                return on_sample(offset, header.flags, body);
+                return on_sample(offset, header, body, nullptr);
             case FrameKind::commit:
             case FrameKind::set:
                 return true;
@@ -118,27 +118,35 @@ class GroupLoader::Sink {
         return false;
     }
 
+    bool operator()(const IndexedFrame& frame) {
+        if (frame.header.kind != FrameKind::sample)
+            return (*this)(frame.offset, frame.header, frame.body);
+        return on_sample(frame.offset, frame.header, frame.body, loader_.group_.keys ? &frame.key : nullptr);
+    }
+
     bool has_other_contract{false};  // than the group has now
     std::vector<Arrival> evicted;    // see WriteBuffer::compact()
 
   private:
     [[nodiscard]] bool is_buffer() const { return loader_.segments_[log_].is_buffer; }
 
-    bool on_sample(std::uint64_t offset, std::uint8_t flags, ByteView body) {
-        if (!decode_sample(flags, body, frame_)) return false;
+    // `body` may lack the payload. `found_key`: the result of key_of(), if that needs the payload.
+    bool on_sample(std::uint64_t offset, const FrameHeader& header, ByteView body, const std::optional<InstanceKey>* found_key) {
+        if (!decode_sample(header.flags, body, frame_)) return false;
         Collected& collected = loader_.collected_;
         SampleIndex::Entry& entry = collected.entries.emplace_back() = entry_of(frame_, offset);
+        entry.payload_size += header.payload_length - static_cast<std::uint32_t>(body.size());
         entry.log = log_;
         entry.writer = static_cast<std::uint16_t>(place_);
         writer_.note_number(entry);
         collected.received.push_back(frame_.received);
         if (loader_.group_.meta.key.keyed) {
             const auto& key =
-                collected.keys.emplace_back(key_of(loader_.group_, frame_, writer_.guid));
+                collected.keys.emplace_back(found_key != nullptr ? *found_key : key_of(loader_.group_, frame_, writer_.guid));
             if (key && (!frame_.key || key->hash != frame_.key->hash))
                 collected.has_new_keys = true;
         }
-        bytes_ += frame_size(body.size());
+        bytes_ += frame_size(header.payload_length);
         if (collected.entries.size() % batch_size == 0) end_batch();
         return true;
     }
@@ -295,6 +303,7 @@ Status GroupLoader::begin() {
         if (auto done = load_checkpoint(); !done) return done;
     }
     list_buffer();
+    if (options_.key_finders) group_.keys = options_.key_finders(group_.meta);
     // Of one writer a segment begins where the last one ends, or repeats a little of it. Of several
     // everything is merged.
     if (!found_.empty() && !found_.back().is_buffer &&
@@ -305,7 +314,6 @@ Status GroupLoader::begin() {
     }
     // The sink holds on to its writer, so the table must not move while logs are read.
     group_.writers.reserve(next_segment_.size());
-    if (options_.key_finders) group_.keys = options_.key_finders(group_.meta);
     begun_ = true;
     any_set_aside_ = false;
     next_log_ = 0;
@@ -316,8 +324,25 @@ std::string GroupLoader::folder_of(const FoundLog& log) const {
     return log.is_buffer ? buffer_folder_of(options_, group_.hash) : group_.folder;
 }
 
+IndexReplay GroupLoader::replay_index_of(const FoundLog& log,
+                                         File& file,
+                                         const std::function<bool(const IndexedFrame&)>& on_frame) const {
+    if (options_.index_floor == 0 || !group_.on_disk() || log.is_buffer ||
+        patches_.contains(path_of(log)) || file.size().value_or(0) < options_.index_floor)
+        return {};
+    const auto front = read_header(file);
+    if (!front || front->verdict != HeaderVerdict::good) return {};
+    return replay_index(files_,
+                        join(index_folder_of(options_), index_name(group_.hash, log.name)),
+                        file,
+                        {front->header.salt, key_rule_of(group_)},
+                        on_frame);
+}
+
 Arrival GroupLoader::first_arrival(const FoundLog& log) const {
     if (patches_.contains(path_of(log))) return 0;
+    const auto file = files_.open(path_of(log), OpenMode::read_only);
+    if (!file) return 0;
     Arrival first = max_arrival;
     const auto on_frame = [&](std::uint64_t, const FrameHeader& header, ByteView body) {
         if (header.kind != FrameKind::sample) return true;
@@ -325,7 +350,11 @@ Arrival GroupLoader::first_arrival(const FoundLog& log) const {
         first = decode_sample(header.flags, body, frame) ? frame.arrival : 0;
         return false;  // enough
     };
-    return scan_path(files_, path_of(log), on_frame) ? first : 0;
+    const IndexReplay indexed = replay_index_of(log, **file, [&](const IndexedFrame& frame) {
+        return on_frame(frame.offset, frame.header, frame.body);
+    });
+    if (first != max_arrival) return first;
+    return scan_file(**file, on_frame, indexed.rest) ? first : 0;
 }
 
 // Somebody has taken away the right to read it, or the disk the sectors.
@@ -389,7 +418,10 @@ Status GroupLoader::load_log(const FoundLog& log) {
                                  (front->header.compatible_flags & ended_first_flag) == 0;
     if (has_older_order) collected_.oldest_first.insert(id);
     Sink sink(*this, id, index);
-    const auto scan = scan_file(**file, std::ref(sink));
+    const IndexReplay indexed = replay_index_of(log, **file, std::ref(sink));
+    segments_[id].index = indexed.extent;
+    segments_[id].is_unchecked = indexed.rest.offset > file_header_size;
+    const auto scan = scan_file(**file, std::ref(sink), indexed.rest);
     sink.end_batch();
     if (scan && scan->verdict == TailVerdict::newer) return refuse_newer(path_of(log), *scan);
     const bool is_damaged = scan && scan->verdict == TailVerdict::damaged;
@@ -408,11 +440,12 @@ Status GroupLoader::load_log(const FoundLog& log) {
     }
     std::ranges::copy(sink.evicted, std::back_inserter(collected_.evicted));
     std::ranges::sort(collected_.evicted);
-    // Segments are read in order. One of an older format does not grow any more.
+    // Segments are read in order. One of an older format does not grow any more. Nor does an unchecked
+    // one, whose quarantine would take the new samples along.
     const SourceWriter& writer = group_.writers[index];
     if (log.is_buffer || scan->header.version < store_format_version || scan->header.salt == 0 ||
         has_older_order || sink.has_other_contract || segments_[id].file.patch ||
-        segments_[id].file.holds_tail())
+        segments_[id].file.holds_tail() || segments_[id].is_unchecked)
         segments_.seal(log.is_buffer ? writer.buffers : writer.logs);
     // Beside a daemon the name may soon lead to another file, or to none.
     if (read_only && segments_.open_count() < options_.limits.open_files / 2)

@@ -17,7 +17,7 @@ struct NewerFile {
 std::optional<NewerFile> find_newer(FileSystem& files, const std::string& folder, unsigned depth) {
     for (const auto& [name, kind] : files.list(folder).value_or(std::vector<DirectoryEntry>{})) {
         const std::string path = join(folder, name);
-        if (kind == FileKind::directory && depth > 0) {
+        if (kind == FileKind::directory && depth > 0 && name != layout::index) {
             if (auto newer = find_newer(files, path, depth - 1)) return newer;
         }
         if (kind != FileKind::regular || is_leftover(name) || is_set_aside(name)) continue;

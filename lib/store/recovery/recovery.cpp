@@ -258,7 +258,7 @@ Status Recovery::recover_folder(StorageKind storage, const Progress& progress, O
         const std::string path = join(parent, entry.name);
         if (entry.kind == FileKind::directory &&
             (PutFolders::parse_name(entry.name) || parse_buffer_folder(entry.name) ||
-             entry.name == layout::versions))
+             entry.name == layout::versions || entry.name == layout::index))
             continue;
         const auto hash = parse_group_folder(entry.name);
         if (entry.kind == FileKind::directory && hash) {

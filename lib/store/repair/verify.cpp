@@ -81,6 +81,7 @@ class Verifier {
         auto group = parse_group_folder(own_name);
         if (!group) group = parse_buffer_folder(own_name);
         for (const DirectoryEntry& entry : *entries) {
+            if (entry.kind == FileKind::directory && entry.name == layout::index) continue;
             FileReport one;
             one.path = join(folder, entry.name);
             Status done;

@@ -1,6 +1,8 @@
 #include "store/tables/instances.hpp"
 
+#include "base/crc32c.hpp"
 #include "model/instance_number.hpp"
+#include "store/log/group_meta.hpp"
 
 namespace durability::store {
 
@@ -63,7 +65,7 @@ const SampleIndex::Entry* key_bearer(const SampleIndex& index, SampleIndex::Inst
 
 std::optional<InstanceKey> key_of(const Group& group, const SampleMeta& meta, ByteView payload) {
     if (!group.meta.key.keyed) return std::nullopt;
-    return group.keys ? group.keys(meta, payload) : meta.key;
+    return group.keys ? group.keys.find(meta, payload) : meta.key;
 }
 
 std::optional<InstanceKey> key_of(const Group& group,
@@ -72,6 +74,14 @@ std::optional<InstanceKey> key_of(const Group& group,
     // The frame may have a hash by its vendor's own rule, from before the type was known.
     if (!group.keys) return frame.key;
     return key_of(group, meta_of(frame, writer), frame.payload);
+}
+
+std::uint32_t key_rule_of(const Group& group) {
+    if (!group.meta.key.keyed || !group.keys) return 0;
+    Buffer meta;
+    encode_group_frame(group.meta, meta);
+    meta.insert(meta.end(), group.keys.rule.begin(), group.keys.rule.end());
+    return std::max(crc32c(ByteView(meta).subspan(frame_header_size)), 1U);
 }
 
 Holders holders_of(const SegmentTable& segments,

@@ -42,6 +42,8 @@ using FoundKeys = std::unordered_map<Arrival, FoundKey>;
 [[nodiscard]] std::optional<InstanceKey> key_of(const Group& group,
                                                 const SampleFrame& frame,
                                                 const Guid& writer);
+// A checksum of how key_of() works for the group. 0: it returns the key of the frame.
+[[nodiscard]] std::uint32_t key_rule_of(const Group& group);
 [[nodiscard]] Holders holders_of(const SegmentTable& segments,
                                  const Group& group,
                                  const std::vector<SampleIndex::Entry>& samples);

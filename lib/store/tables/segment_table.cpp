@@ -96,6 +96,7 @@ void SegmentTable::adopt_file(LogId id,
     Segment& segment = *slots_[id];
     change_file(segment, [&] { segment.file.adopt_synced(salt, size, size); });
     segment.serial = next_serial_++;
+    segment.is_unchecked = false;  // the rewrite has checked each frame that it has copied
     keep_open(id, std::move(file));
 }
 

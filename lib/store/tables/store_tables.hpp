@@ -12,6 +12,7 @@
 #include "store/log/folder_copy.hpp"
 #include "store/log/layout.hpp"
 #include "store/log/log_file.hpp"
+#include "store/log/segment_index.hpp"
 #include "store/log/writer_policies.hpp"
 #include "store/tables/store_clock.hpp"
 #include "store/tables/unread_samples.hpp"
@@ -282,6 +283,9 @@ struct Segment {
     [[nodiscard]] bool is_damaged() const {
         return unreadable || (failed_snapshot && failed_snapshot->test());
     }
+    IndexExtent index{};           // set by recovery, and then by Indexer, like the next two
+    bool is_unchecked{false};      // the start has taken frames from the index
+    bool is_index_refused{false};  // by the disk, in this run
     bool obsolete{false};    // waits to be removed: on the list of the group's work
     bool in_job{false};      // a job that runs syncs it
     [[nodiscard]] std::uint64_t dead_bytes() const { return sample_bytes - live_bytes; }

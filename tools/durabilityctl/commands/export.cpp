@@ -61,7 +61,7 @@ exchange::MissingKeyFinder key_finder_of(const TopicDescription& topic) {
     return [by_writer = std::move(by_writer)](const ContentSample& sample) {
         const auto found = by_writer.find(sample.meta.id.writer);
         const bool is_described = found != by_writer.end() && found->second;
-        return is_described ? found->second(sample.meta, sample.payload) : std::nullopt;
+        return is_described ? found->second.find(sample.meta, sample.payload) : std::nullopt;
     };
 }
 

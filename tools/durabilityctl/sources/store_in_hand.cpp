@@ -32,6 +32,7 @@ Result<std::unique_ptr<StoreInHand>> StoreInHand::open(store::FileSystem& files,
     options.memory_directory = name + "/memory";
     options.limits.sample_size = store::largest_sample;
     options.key_finders = state::keys_by_type();
+    options.index_floor = store::usual_index_floor;
     options.versions = default_versions;
     options.value_digest = types::value_digest;
     auto store = store::Store::open(files, options, system_now().wall, hand->out_, progress);
@@ -107,6 +108,8 @@ Status StoreInHand::compact(GroupHandle group, const std::function<void()>& step
 Status StoreInHand::close(std::vector<std::string>& remarks) {
     sync();
     const Status done = store_->close(out_);
+    while (store_->index_after_close(out_)) {
+    }
     store_.reset();
     state::keep_remarks(out_, remarks);
     return done;
