@@ -8,8 +8,8 @@
 namespace oracle {
 namespace {
 
-// Readers in 1,000 scenarios, as Tally::table() prints them for the seeds from 10,000,001.
-constexpr std::size_t measured_scenarios = 10'000;
+// Readers in 1,000 scenarios, as Tally::table() prints them for the seeds from 771,564,959.
+constexpr std::size_t measured_scenarios = 20'000;
 
 struct Excuse {
     Flaw flaw;
@@ -18,52 +18,53 @@ struct Excuse {
     double dispersion;
 };
 
-constexpr Rate present_with_duplicates{231.1, 0.77, measured_scenarios};
-constexpr Rate late_with_duplicates{1768.8, 1.32, measured_scenarios};
-constexpr Rate better_off{1710, 1.9, measured_scenarios};
+constexpr Rate present_with_duplicates{222.6, 0.78, measured_scenarios};
+constexpr Rate late_with_duplicates{1787.9, 1.31, measured_scenarios};
+constexpr Rate better_off{1696.8, 0.96, measured_scenarios};
 constexpr auto excuses = std::to_array<Excuse>({
-    {Flaw::harm, Cause::unheard_writer, 9.0, 1.55},
-    {Flaw::harm, Cause::short_outage, 1.9, 1.73},
-    {Flaw::harm, Cause::fault_in_join, 0.2, 1.00},
-    {Flaw::harm, Cause::log_without_veto, 0.3, 1.67},
-    {Flaw::stale, Cause::never_received, 269.5, 2.92},
-    {Flaw::stale, Cause::lost_by_writer, 2.3, 1.26},
-    {Flaw::stale, Cause::writers_crossed, 62.6, 1.77},
-    {Flaw::stale, Cause::received_in_that_order, 12.0, 2.64},
-    {Flaw::stale, Cause::live_owner, 16.6, 2.03},
-    {Flaw::stale, Cause::vetoed, 6.0, 1.43},
-    {Flaw::stale, Cause::seemed_confined, 0.6, 1.67},
-    {Flaw::stale, Cause::awaited_owner, 0.2, 2.00},
-    {Flaw::absent, Cause::never_received, 41.9, 2.94},
-    {Flaw::absent, Cause::received_in_that_order, 0.2, 2.00},
-    {Flaw::absent, Cause::vetoed, 18.9, 1.37},
-    {Flaw::absent, Cause::seemed_confined, 0.2, 1.00},
-    {Flaw::hole, Cause::never_received, 142.3, 1.81},
-    {Flaw::hole, Cause::lost_by_writer, 6.0, 1.19},
-    {Flaw::hole, Cause::vetoed, 9.5, 1.07},
-    {Flaw::hole, Cause::seemed_confined, 0.2, 1.00},
-    {Flaw::miss, Cause::never_received, 120.6, 2.34},
-    {Flaw::miss, Cause::lost_by_writer, 4.2, 1.52},
-    {Flaw::miss, Cause::received_in_that_order, 0.2, 1.00},
-    {Flaw::miss, Cause::vetoed, 11.1, 1.40},
-    {Flaw::miss, Cause::seemed_confined, 0.7, 2.14},
-    {Flaw::miss, Cause::awaited_owner, 0.1, 1.00},
-    {Flaw::inversion, Cause::never_received, 20.8, 1.48},
-    {Flaw::inversion, Cause::received_in_that_order, 19.1, 2.20},
-    {Flaw::inversion, Cause::live_owner, 4.9, 1.36},
-    {Flaw::inversion, Cause::sent_by_writer, 535.9, 1.96},
-    {Flaw::inversion, Cause::stand_in, 333.1, 1.66},
-    {Flaw::inversion, Cause::in_flight, 2.0, 1.20},
-    {Flaw::inversion, Cause::foreign_dispose, 105.8, 1.65},
-    {Flaw::inversion, Cause::log_behind_live, 720.8, 2.16},
-    {Flaw::duplicate, Cause::sent_by_writer, 100.9, 1.96},
-    {Flaw::duplicate, Cause::foreign_dispose, 383.9, 1.52},
-    {Flaw::duplicate, Cause::dropped_in_discovery, 1470.6, 1.51},
-    {Flaw::duplicate, Cause::ended_in_discovery, 209.1, 1.89},
-    {Flaw::duplicate, Cause::newest_again, 852.4, 2.12},
-    {Flaw::duplicate, Cause::outage, 3.4, 1.58},
-    {Flaw::not_stored, Cause::received_in_that_order, 0.7, 1.00},
-    {Flaw::not_stored, Cause::awaited_owner, 0.2, 1.00},
+    {Flaw::harm, Cause::unheard_writer, 7.85, 1.54},
+    {Flaw::harm, Cause::short_outage, 1.65, 2.09},
+    {Flaw::harm, Cause::fault_in_join, 0.05, 1.00},
+    {Flaw::harm, Cause::log_without_veto, 0.25, 1.00},
+    {Flaw::stale, Cause::never_received, 242.55, 2.97},
+    {Flaw::stale, Cause::lost_by_writer, 1.80, 1.44},
+    {Flaw::stale, Cause::writers_crossed, 69.50, 1.78},
+    {Flaw::stale, Cause::received_in_that_order, 14.20, 2.80},
+    {Flaw::stale, Cause::live_owner, 17.15, 2.24},
+    {Flaw::stale, Cause::vetoed, 5.90, 1.47},
+    {Flaw::stale, Cause::seemed_confined, 0.50, 1.40},
+    {Flaw::stale, Cause::awaited_owner, 0.15, 1.67},
+    {Flaw::absent, Cause::never_received, 36.45, 2.78},
+    {Flaw::absent, Cause::lost_by_writer, 0.15, 1.00},
+    {Flaw::absent, Cause::received_in_that_order, 0.15, 1.67},
+    {Flaw::absent, Cause::vetoed, 15.30, 1.30},
+    {Flaw::absent, Cause::seemed_confined, 0.25, 1.00},
+    {Flaw::hole, Cause::never_received, 138.40, 1.85},
+    {Flaw::hole, Cause::lost_by_writer, 5.85, 1.30},
+    {Flaw::hole, Cause::vetoed, 8.65, 1.15},
+    {Flaw::hole, Cause::seemed_confined, 0.25, 1.00},
+    {Flaw::hole, Cause::awaited_owner, 0.10, 1.00},
+    {Flaw::miss, Cause::never_received, 119.25, 2.41},
+    {Flaw::miss, Cause::lost_by_writer, 3.50, 1.37},
+    {Flaw::miss, Cause::received_in_that_order, 0.45, 1.67},
+    {Flaw::miss, Cause::vetoed, 9.40, 1.35},
+    {Flaw::miss, Cause::seemed_confined, 0.15, 1.00},
+    {Flaw::inversion, Cause::never_received, 17.60, 1.51},
+    {Flaw::inversion, Cause::received_in_that_order, 20.85, 2.16},
+    {Flaw::inversion, Cause::live_owner, 5.35, 2.04},
+    {Flaw::inversion, Cause::sent_by_writer, 562.85, 2.02},
+    {Flaw::inversion, Cause::stand_in, 330.05, 1.63},
+    {Flaw::inversion, Cause::in_flight, 2.95, 1.23},
+    {Flaw::inversion, Cause::foreign_dispose, 111.30, 1.56},
+    {Flaw::inversion, Cause::log_behind_live, 714.10, 2.19},
+    {Flaw::duplicate, Cause::sent_by_writer, 106.75, 2.00},
+    {Flaw::duplicate, Cause::foreign_dispose, 402.95, 1.50},
+    {Flaw::duplicate, Cause::dropped_in_discovery, 1470.40, 1.48},
+    {Flaw::duplicate, Cause::ended_in_discovery, 199.65, 1.79},
+    {Flaw::duplicate, Cause::newest_again, 862.00, 2.10},
+    {Flaw::duplicate, Cause::outage, 2.55, 1.43},
+    {Flaw::not_stored, Cause::received_in_that_order, 1.70, 1.00},
+    {Flaw::not_stored, Cause::awaited_owner, 0.25, 1.00},
 });
 
 // An excuse without a row was never needed in the measurement.
