@@ -74,7 +74,9 @@ TEST_CASE("each reason for a repeat has its exceptions") {
         {"the reader has forgotten the timestamp with the instance",
          "SUH",
          [](Scene& s) { s.input.rule.by_source_timestamp = s.stored.back().is_left = true; }},
-        {"the store has a gap", "", [](Scene& s) { s.input = std::move(s.input).without(2, 3); }},
+        {"the store has a gap, which the daemon's older value has overwritten",
+         "S",
+         [](Scene& s) { s.input = std::move(s.input).without(2, 3); }},
         {"timestamps and arrivals disagree",
          "",
          [](Scene& s) {
