@@ -300,10 +300,12 @@ TEST_CASE("writers and readers that were exchanged meanwhile are told apart", "[
             reader.reset();
         // Others in their places: a writer that goes on with the numbers, readers that are new.
         const auto next = start_writer(world, vendor, topic, 1, 0);
-        for (const Vendor reader : both_vendors)
-            readers.push_back(start_reader(world, reader, topic, 30, true));
+        readers.push_back(start_reader(world, Vendor::cyclone, topic, 30, true));
+        REQUIRE(readers.back()->wait_line("MATCHED", patience));
         next->write_line("write 10");
         world.start_daemon();
+        // Fast DDS 2.9 announces no KEEP_ALL, so the veto would hold for a reader of the downtime.
+        readers.push_back(start_reader(world, Vendor::fastdds, topic, 30, true));
         for (std::size_t i = 2; i < readers.size(); ++i) {
             INFO(readers[i]->output());
             REQUIRE(readers[i]->wait_line("COMPLETE", patience).has_value());
