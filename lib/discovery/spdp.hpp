@@ -268,7 +268,11 @@ class Spdp {
     [[nodiscard]] Duration lease_of(const RemoteParticipant& remote) const;
 
     // A server, at that address, lists the participant or a change of it.
-    void add_client(ParticipantData data, ServerId id, const Locator& server, MonoTime unlisted_at, MonoTime now);
+    void add_client(ParticipantData data,
+                    ServerId id,
+                    const Locator& server,
+                    MonoTime unlisted_at,
+                    MonoTime now);
     // No server lists the client any more. It stays for as long as it is heard.
     void release_client(const GuidPrefix& prefix, MonoTime now);
     void remove_client(const GuidPrefix& prefix, LossReason reason);

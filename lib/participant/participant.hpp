@@ -138,7 +138,8 @@ class Participant {
     [[nodiscard]] discovery::ServerAnnouncer& announcer() { return announcer_; }
     void add_client(discovery::ParticipantData data,
                     discovery::ServerId id,
-                    const Locator& server, MonoTime unlisted_at,
+                    const Locator& server,
+                    MonoTime unlisted_at,
                     MonoTime now);
     void release_client(const GuidPrefix& prefix, MonoTime now) {
         spdp_.release_client(prefix, now);

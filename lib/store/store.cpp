@@ -510,7 +510,8 @@ void Store::retry(std::vector<Completion>& out) {
 bool Store::work_due() const {
     return !impl_->lock.is_lost() &&
            (impl_->recovery.is_loading() || impl_->compactor.work_due() || impl_->puts.work_due() ||
-            impl_->saver.work_due() || impl_->scrubber.work_due() || impl_->indexer.work_due() || impl_->large_reads.work_due());
+            impl_->saver.work_due() || impl_->scrubber.work_due() || impl_->indexer.work_due() ||
+            impl_->large_reads.work_due());
 }
 bool Store::is_crowded() const {
     return !impl_->recovery.is_loading() && impl_->compactor.is_crowded();

@@ -99,8 +99,9 @@ class Store {
     // synced them the group is healed.
     void retry(std::vector<Completion>& out);
 
-    // A group is to be loaded, a version to be copied or read, a segment to be indexed, a large sample to be read, or a compaction need not wait for a
-    // job; do_slice() does a bounded part of it (one log; about a megabyte).
+    // A group is to be loaded, a version to be copied or read, a segment to be indexed, a large
+    // sample to be read, or a compaction need not wait for a job; do_slice() does a bounded part of
+    // it (one log; about a megabyte).
     [[nodiscard]] bool work_due() const;
     void do_slice(std::vector<Completion>& out);
     // Frames that are no longer retained take more than their part: such work comes before what is

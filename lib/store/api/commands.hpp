@@ -198,7 +198,8 @@ struct ReadSamples {
     std::vector<Arrival> arrivals;  // ascending
     std::size_t max_octets{std::numeric_limits<std::size_t>::max()};
     std::optional<WallTime> now{};  // set: a sample whose LIFESPAN is over counts as not retained
-    // A large sample may be answered alone, and after later commands that are no reads of the group.
+    // A large sample may be answered alone, and after later commands that are no reads of the
+    // group.
     bool in_slices{false};
 };
 // The writer is gone (disposed, or its lease ran out): its history is kept for the contract's

@@ -43,10 +43,9 @@ TopicStatus topic_status(const GroupStatus& group) {
     }
     if (group.damaged_files > 0) {
         topic.state = TopicState::damaged;
-        topic.reason =
-            fmt::format("{} of the topic {} damaged, so samples are missing",
-                        counted(group.damaged_files, "file"),
-                        group.damaged_files == 1 ? "was" : "were");
+        topic.reason = fmt::format("{} of the topic {} damaged, so samples are missing",
+                                   counted(group.damaged_files, "file"),
+                                   group.damaged_files == 1 ? "was" : "were");
         topic.cure = format_advice("stop the daemon and run {repair}");
     }
     if (!group.forbidden.empty()) {

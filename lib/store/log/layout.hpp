@@ -28,7 +28,7 @@ struct LogName {
 
 namespace layout {
 inline constexpr std::string_view versions = "versions";  // see version_file.hpp
-inline constexpr std::string_view index = "index";  // see segment_index.hpp
+inline constexpr std::string_view index = "index";        // see segment_index.hpp
 inline constexpr std::string_view lease = "lease";
 inline constexpr std::string_view records = "records.log";
 inline constexpr std::string_view recent = "recent.log";

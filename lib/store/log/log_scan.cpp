@@ -302,8 +302,14 @@ Result<ScanResult> scan_file(File& file, const OnFrame& on_frame, const ScanStar
     if (!front) return tl::unexpected(front.error());
     const auto [verdict, reason] = judge_header(front->verdict);
     const bool is_good = verdict == TailVerdict::clean;
-    ScanResult result{
-        verdict, is_good ? start.offset : 0, *size, 0, start.covered, reason, front->header, is_good};
+    ScanResult result{verdict,
+                      is_good ? start.offset : 0,
+                      *size,
+                      0,
+                      start.covered,
+                      reason,
+                      front->header,
+                      is_good};
     if (auto done = Walk(file, result, on_frame).run(); !done) return tl::unexpected(done.error());
     return result;
 }

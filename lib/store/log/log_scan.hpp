@@ -72,7 +72,9 @@ using OnFrame = std::function<bool(std::uint64_t offset, const FrameHeader& head
 
 // Errors are those of reading the file.
 [[nodiscard]] Result<ScanResult> scan_file(File& file, FrameSink& sink);
-[[nodiscard]] Result<ScanResult> scan_file(File& file, const OnFrame& on_frame, const ScanStart& start = {});
+[[nodiscard]] Result<ScanResult> scan_file(File& file,
+                                           const OnFrame& on_frame,
+                                           const ScanStart& start = {});
 Result<ScanResult> scan_path(FileSystem& files, const std::string& path, const OnFrame& on_frame);
 
 }  // namespace durability::store

@@ -121,7 +121,8 @@ class GroupLoader::Sink {
     bool operator()(const IndexedFrame& frame) {
         if (frame.header.kind != FrameKind::sample)
             return (*this)(frame.offset, frame.header, frame.body);
-        return on_sample(frame.offset, frame.header, frame.body, loader_.group_.keys ? &frame.key : nullptr);
+        return on_sample(
+            frame.offset, frame.header, frame.body, loader_.group_.keys ? &frame.key : nullptr);
     }
 
     bool has_other_contract{false};  // than the group has now
@@ -131,7 +132,10 @@ class GroupLoader::Sink {
     [[nodiscard]] bool is_buffer() const { return loader_.segments_[log_].is_buffer; }
 
     // `body` may lack the payload. `found_key`: the result of key_of(), if that needs the payload.
-    bool on_sample(std::uint64_t offset, const FrameHeader& header, ByteView body, const std::optional<InstanceKey>* found_key) {
+    bool on_sample(std::uint64_t offset,
+                   const FrameHeader& header,
+                   ByteView body,
+                   const std::optional<InstanceKey>* found_key) {
         if (!decode_sample(header.flags, body, frame_)) return false;
         Collected& collected = loader_.collected_;
         SampleIndex::Entry& entry = collected.entries.emplace_back() = entry_of(frame_, offset);
@@ -141,8 +145,8 @@ class GroupLoader::Sink {
         writer_.note_number(entry);
         collected.received.push_back(frame_.received);
         if (loader_.group_.meta.key.keyed) {
-            const auto& key =
-                collected.keys.emplace_back(found_key != nullptr ? *found_key : key_of(loader_.group_, frame_, writer_.guid));
+            const auto& key = collected.keys.emplace_back(
+                found_key != nullptr ? *found_key : key_of(loader_.group_, frame_, writer_.guid));
             if (key && (!frame_.key || key->hash != frame_.key->hash))
                 collected.has_new_keys = true;
         }
@@ -324,9 +328,10 @@ std::string GroupLoader::folder_of(const FoundLog& log) const {
     return log.is_buffer ? buffer_folder_of(options_, group_.hash) : group_.folder;
 }
 
-IndexReplay GroupLoader::replay_index_of(const FoundLog& log,
-                                         File& file,
-                                         const std::function<bool(const IndexedFrame&)>& on_frame) const {
+IndexReplay GroupLoader::replay_index_of(
+    const FoundLog& log,
+    File& file,
+    const std::function<bool(const IndexedFrame&)>& on_frame) const {
     if (options_.index_floor == 0 || !group_.on_disk() || log.is_buffer ||
         patches_.contains(path_of(log)) || file.size().value_or(0) < options_.index_floor)
         return {};
@@ -440,8 +445,8 @@ Status GroupLoader::load_log(const FoundLog& log) {
     }
     std::ranges::copy(sink.evicted, std::back_inserter(collected_.evicted));
     std::ranges::sort(collected_.evicted);
-    // Segments are read in order. One of an older format does not grow any more. Nor does an unchecked
-    // one, whose quarantine would take the new samples along.
+    // Segments are read in order. One of an older format does not grow any more. Nor does an
+    // unchecked one, whose quarantine would take the new samples along.
     const SourceWriter& writer = group_.writers[index];
     if (log.is_buffer || scan->header.version < store_format_version || scan->header.salt == 0 ||
         has_older_order || sink.has_other_contract || segments_[id].file.patch ||

@@ -87,7 +87,10 @@ class GroupLoader : private RecoveryParts {
     Status load_checkpoint();
     Status begin();
     // Takes nothing if the segment has no usable index.
-    [[nodiscard]] IndexReplay replay_index_of(const FoundLog& log, File& file, const std::function<bool(const IndexedFrame&)>& on_frame) const;
+    [[nodiscard]] IndexReplay replay_index_of(
+        const FoundLog& log,
+        File& file,
+        const std::function<bool(const IndexedFrame&)>& on_frame) const;
     // Zero where that cannot be said.
     [[nodiscard]] Arrival first_arrival(const FoundLog& log) const;
     // Both succeed if the file alone is unusable: the group is loaded without it.
