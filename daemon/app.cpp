@@ -228,7 +228,9 @@ Status App::start() {
         std::to_string(system_now().wall.time_since_epoch().count()));
     auto server = ControlServer::open(runtime_->context(),
                                       config::control_socket(loaded_.config),
-                                      std::bind_front(&App::on_request, this));
+                                      std::bind_front(&App::on_request, this),
+                                      {},
+                                      std::bind_front(&runtime::Runtime::disk_traffic, &*runtime_));
     if (!server) return tl::unexpected(server.error());
     control_ = *std::move(server);
     transfers_ = std::make_unique<TransferServer>(*runtime_);

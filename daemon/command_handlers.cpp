@@ -1,5 +1,7 @@
 #include "daemon/command_handlers.hpp"
 
+#include "control/topic_rows.hpp"
+#include "model/ros_names.hpp"
 #include "net/asio.hpp"
 
 #include <utility>
@@ -28,13 +30,17 @@ class CommandHandlers final : public control::Handlers {
 
     // --- the process
 
-    void status(const Request& /*request*/, Respond<ServiceStatus> respond) override {
-        process_.with_status([&process = process_, respond](ServiceStatus snapshot) {
-            snapshot.restart_pending = process.pending_options();
-            // The JSON of thousands of topics would keep the loop from the protocol for too long.
-            process.run_beside_loop(
-                [respond, status = std::move(snapshot)]() mutable { respond(std::move(status)); });
-        });
+    void status(const Request& request, Respond<ServiceStatus> respond) override {
+        process_.with_status(
+            [&process = process_, respond, topic = request.topic](ServiceStatus snapshot) {
+                if (!topic.empty()) control::keep_rows_of(possible_topics(topic), snapshot);
+                snapshot.restart_pending = process.pending_options();
+                // The JSON of thousands of topics would keep the loop from the protocol for too
+                // long.
+                process.run_beside_loop([respond, status = std::move(snapshot)]() mutable {
+                    respond(std::move(status));
+                });
+            });
     }
     void metrics(const Request& request, Respond<control::MetricsPage> respond) override {
         using enum control::MetricsFormat;

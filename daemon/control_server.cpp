@@ -54,6 +54,7 @@ class Session : public std::enable_shared_from_this<Session> {
     Session(asio::io_context& context,
             const ControlServer::Handler& handler,
             const ControlServer::Takeover& takeover,
+            ProgressSender::Traffic traffic,
             ControlServer::Times times,
             Pace& pace,
             Sessions& sessions)
@@ -61,6 +62,7 @@ class Session : public std::enable_shared_from_this<Session> {
           timer_(context),
           handler_(handler),
           takeover_(takeover),
+          progress_(std::move(traffic)),
           times_(times),
           pace_(pace),
           sessions_(sessions) {}
@@ -128,19 +130,32 @@ class Session : public std::enable_shared_from_this<Session> {
             return end();
         }
         const std::uint64_t number = ++asked_;
-        timer_.expires_after(times_.answer);
-        timer_.async_wait([weak = weak_from_this(), number](error_code error) {
+        progress_.restart();
+        // These two wait for news, and not for the disk.
+        const bool is_poll = request->command == control::Command::events ||
+                             request->command == control::Command::feed;
+        await_answer(is_poll ? times_.answer : std::min(ProgressSender::period, times_.answer),
+                     times_.answer);
+        handler_(*request, [weak = weak_from_this(), number](std::string reply) {
+            if (const auto self = weak.lock()) self->finish(number, std::move(reply));
+        });
+    }
+
+    // Gives up after `left` without progress.
+    void await_answer(Duration step, Duration left) {
+        timer_.expires_after(step);
+        timer_.async_wait([weak = weak_from_this(), number = asked_, step, left](error_code error) {
             const auto self = weak.lock();
-            if (error || !self) return;
+            if (error || !self || self->ended_ || self->answered_ >= number) return;
+            if (self->progress_.send(self->socket_.native_handle()))
+                return self->await_answer(step, self->times_.answer);
+            if (left > step) return self->await_answer(step, left - step);
             self->finish(
                 number,
                 control::encode_reply(
                     Error{Errc::unavailable,
                           0,
                           "the store did not answer in time; the command may still take effect"}));
-        });
-        handler_(*request, [weak = weak_from_this(), number](std::string reply) {
-            if (const auto self = weak.lock()) self->finish(number, std::move(reply));
         });
     }
 
@@ -170,6 +185,7 @@ class Session : public std::enable_shared_from_this<Session> {
     asio::steady_timer timer_;
     const ControlServer::Handler& handler_;  // of Impl, which outlives its sessions
     const ControlServer::Takeover& takeover_;
+    ProgressSender progress_;
     ControlServer::Times times_;
     Pace& pace_;  // of Impl, as the two beside it
     Sessions& sessions_;
@@ -184,11 +200,16 @@ class Session : public std::enable_shared_from_this<Session> {
 }  // namespace
 
 struct ControlServer::Impl : std::enable_shared_from_this<ControlServer::Impl> {
-    Impl(asio::io_context& io, std::string socket_path, Handler on_request, Times its_times)
+    Impl(asio::io_context& io,
+         std::string socket_path,
+         Handler on_request,
+         ProgressSender::Traffic its_traffic,
+         Times its_times)
         : context(io),
           acceptor(io),
           path(std::move(socket_path)),
           handler(std::move(on_request)),
+          traffic(std::move(its_traffic)),
           times(its_times) {}
 
     Status listen();
@@ -202,6 +223,7 @@ struct ControlServer::Impl : std::enable_shared_from_this<ControlServer::Impl> {
     struct stat own {};  // what has the path since we listen
     Handler handler;
     Takeover takeover;
+    ProgressSender::Traffic traffic;
     Times times;
     Pace pace;
     Sessions sessions;
@@ -259,7 +281,8 @@ Status ControlServer::Impl::listen() {
 }
 
 void ControlServer::Impl::accept() {
-    auto session = std::make_shared<Session>(context, handler, takeover, times, pace, sessions);
+    auto session =
+        std::make_shared<Session>(context, handler, takeover, traffic, times, pace, sessions);
     acceptor.async_accept(
         session->socket(), [self = shared_from_this(), session](error_code error) {
             if (self->closed || error == asio::error::operation_aborted) return;
@@ -301,8 +324,10 @@ void ControlServer::Impl::close() {
 Result<std::unique_ptr<ControlServer>> ControlServer::open(asio::io_context& context,
                                                            const std::string& path,
                                                            Handler handler,
-                                                           Times times) {
-    auto impl = std::make_shared<Impl>(context, path, std::move(handler), times);
+                                                           Times times,
+                                                           ProgressSender::Traffic traffic) {
+    auto impl =
+        std::make_shared<Impl>(context, path, std::move(handler), std::move(traffic), times);
     if (auto listening = impl->listen(); !listening) return tl::unexpected(listening.error());
     impl->accept();
     return std::unique_ptr<ControlServer>(new ControlServer(std::move(impl)));

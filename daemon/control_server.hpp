@@ -5,6 +5,7 @@
 
 #include "base/unique_fd.hpp"
 #include "control/protocol.hpp"
+#include "daemon/progress_sender.hpp"
 
 #include <chrono>
 #include <functional>
@@ -20,6 +21,7 @@ namespace durability::daemon {
 class ControlServer {
   public:
     static constexpr std::size_t max_clients = 16;
+    // Without any traffic on the disk.
     static constexpr std::chrono::milliseconds answer_time{30'000};
     // A client that neither asks nor reads for so long is let go; a request, and the reading of a
     // reply, may take as long.
@@ -44,12 +46,8 @@ class ControlServer {
     static Result<std::unique_ptr<ControlServer>> open(boost::asio::io_context& context,
                                                        const std::string& path,
                                                        Handler handler,
-                                                       Times times);
-    static Result<std::unique_ptr<ControlServer>> open(boost::asio::io_context& context,
-                                                       const std::string& path,
-                                                       Handler handler) {
-        return open(context, path, std::move(handler), Times{});
-    }
+                                                       Times times,
+                                                       ProgressSender::Traffic traffic);
     ControlServer(const ControlServer&) = delete;
     ControlServer& operator=(const ControlServer&) = delete;
     ~ControlServer();

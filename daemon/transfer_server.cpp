@@ -47,7 +47,11 @@ void TransferServer::look(const std::shared_ptr<FeedWait>& wait, Duration delay)
 void TransferServer::take(const control::Request& request, UniqueFd socket, std::string input) {
     std::erase_if(sessions_, [](const auto& session) { return session->has_ended(); });
     const auto session = std::make_shared<TransferSession>(
-        runtime_.context(), std::move(socket), request, std::move(input));
+        runtime_.context(),
+        std::move(socket),
+        request,
+        std::move(input),
+        std::bind_front(&runtime::Runtime::disk_traffic, &runtime_));
     const bool is_full = sessions_.size() >= max_sessions;
     sessions_.insert(session);
     const auto transfers = runtime_.transfers(request.domain);

@@ -1,8 +1,10 @@
 #include "daemon/transfer_session.hpp"
 
+#include "base/clock.hpp"
 #include "base/text.hpp"
 #include "control/protocol.hpp"
 #include "daemon/control_server.hpp"
+#include "store/api/content_stream.hpp"
 
 #include <boost/asio/read.hpp>
 #include <boost/asio/read_until.hpp>
@@ -24,8 +26,14 @@ std::size_t in_large_steps(boost::system::error_code error, std::size_t /*done*/
 TransferSession::TransferSession(boost::asio::io_context& context,
                                  UniqueFd socket,
                                  control::Request request,
-                                 std::string input)
-    : socket_(context), timer_(context), request_(std::move(request)), input_(std::move(input)) {
+                                 std::string input,
+                                 ProgressSender::Traffic traffic)
+    : socket_(context),
+      timer_(context),
+      progress_(std::move(traffic)),
+      idle_time_(ControlServer::idle_time),
+      request_(std::move(request)),
+      input_(std::move(input)) {
     // After an error the socket is not open, and the first write ends the session.
     boost::system::error_code error;
     socket_.assign(boost::asio::local::stream_protocol(), socket.get(), error);
@@ -36,6 +44,7 @@ TransferSession::TransferSession(boost::asio::io_context& context,
 void TransferSession::start(runtime::Transfers& transfers) {
     transfers_ = &transfers;
     watch();
+    tick();
     if (request_.command == control::Command::get) return fetch();
     read_bytes(request_.bytes, [this](const Buffer& bytes) { on_description(bytes); });
 }
@@ -57,15 +66,33 @@ void TransferSession::end() {
     socket_.close(ignored);
 }
 
-// A client that waits for the store is not idle.
 void TransferSession::watch() {
-    if (has_ended()) return;
-    timer_.expires_after(ControlServer::idle_time);
+    active_ = system_now().mono;
+}
+
+// A client that waits for the store is not idle.
+void TransferSession::tick() {
+    timer_.expires_after(ProgressSender::period);
     timer_.async_wait([self = shared_from_this()](boost::system::error_code error) {
-        if (error) return;
-        if (self->at_store_ > 0 && self->output_.empty()) return self->watch();
-        self->end();
+        if (error || self->has_ended()) return;
+        if (self->at_store_ > 0 && self->output_.empty()) {
+            self->progress_.send(self->socket_.native_handle());
+            self->watch();
+        } else {
+            self->progress_.restart();
+        }
+        if (system_now().mono > after(self->active_, self->idle_time_)) return self->end();
+        self->tick();
     });
+}
+
+// A client is silent while it reads or writes a whole sample, which may be on a slow card too.
+void TransferSession::allow_time_for(const TopicDescription& description) {
+    constexpr std::uint64_t slowest_rate = 1U << 20U;
+    constexpr std::uint64_t most_seconds = 3'600;
+    idle_time_ =
+        ControlServer::idle_time +
+        std::chrono::seconds{std::min(description.payload_bytes / slowest_rate, most_seconds)};
 }
 
 void TransferSession::send(Output output) {
@@ -130,6 +157,7 @@ void TransferSession::fetch() {
 void TransferSession::on_piece(Result<runtime::Transfers::Piece> piece) {
     if (!piece) return refuse(piece.error());
     cursor_.snapshot = piece->snapshot;
+    if (cursor_.snapshot) allow_time_for(cursor_.snapshot->description());
     const control::PieceHeader header{piece->bytes.size(), piece->snapshot != nullptr};
     send({control::encode_reply(control::encode_data(header)),
           std::move(piece->bytes),
@@ -149,6 +177,7 @@ void TransferSession::on_description(const Buffer& bytes) {
     const auto put = transfers_->begin_put(*description, options);
     if (!put) return refuse(put.error());
     put_ = *put;
+    allow_time_for(*description);
     send({control::encode_reply("{}")});
     read_command();
 }

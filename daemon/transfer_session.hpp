@@ -4,6 +4,7 @@
 
 #include "base/unique_fd.hpp"
 #include "control/protocol.hpp"
+#include "daemon/progress_sender.hpp"
 #include "net/asio.hpp"
 #include "runtime/transfers.hpp"
 
@@ -23,7 +24,8 @@ class TransferSession : public std::enable_shared_from_this<TransferSession> {
     TransferSession(boost::asio::io_context& context,
                     UniqueFd socket,
                     control::Request request,
-                    std::string input);
+                    std::string input,
+                    ProgressSender::Traffic traffic);
 
     void start(runtime::Transfers& transfers);
     // Sends the error as the last line.
@@ -40,7 +42,10 @@ class TransferSession : public std::enable_shared_from_this<TransferSession> {
         bool is_last{false};
     };
 
+    // Restarts the time for which the client may be silent.
     void watch();
+    void tick();
+    void allow_time_for(const TopicDescription& description);
     void send(Output output);
     void write_next();
     void read_bytes(std::size_t count, std::function<void(Buffer)> done);
@@ -57,6 +62,9 @@ class TransferSession : public std::enable_shared_from_this<TransferSession> {
 
     boost::asio::local::stream_protocol::socket socket_;
     boost::asio::steady_timer timer_;
+    ProgressSender progress_;
+    Duration idle_time_;
+    MonoTime active_;
     control::Request request_;
     runtime::Transfers* transfers_{nullptr};
     std::string input_;

@@ -17,7 +17,7 @@ namespace durability::control {
 namespace {
 
 // Waits until `events` or the deadline; io when it passes.
-Status wait_for(int fd, short events, MonoTime deadline, const std::string& path) {
+Result<short> wait_for(int fd, short events, MonoTime deadline, const std::string& path) {
     for (;;) {
         const Duration left = deadline - system_now().mono;
         if (left <= Duration::zero())
@@ -26,7 +26,7 @@ Status wait_for(int fd, short events, MonoTime deadline, const std::string& path
         pollfd poll{fd, events, 0};
         const int ready =
             ::poll(&poll, 1, static_cast<int>(std::min<std::int64_t>(left_ms, 60'000)));
-        if (ready > 0) return {};
+        if (ready > 0) return poll.revents;
         if (ready < 0 && errno != EINTR) return fail(Errc::io, fmt::format("ask {}", path), errno);
     }
 }
@@ -58,99 +58,109 @@ tl::unexpected<Error> closed_by_daemon(const std::string& path) {
     return fail(Errc::unavailable, fmt::format("ask {}: the daemon closed the connection", path));
 }
 
-// After a call on the socket has set errno: waits if it may be repeated.
-Status recover(int fd, short events, MonoTime deadline, const std::string& path) {
-    if (errno == EINTR) return {};
-    if (errno == EPIPE || errno == ECONNRESET) return closed_by_daemon(path);
-    if (errno != EAGAIN) return fail(Errc::io, fmt::format("ask {}", path), errno);
-    return wait_for(fd, events, deadline, path);
-}
-
-Status send_all(int fd,
-                std::span<const std::byte> bytes,
-                MonoTime deadline,
-                const std::string& path) {
-    while (!bytes.empty()) {
-        const ssize_t sent = ::send(fd, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-        if (sent > 0) {
-            bytes = bytes.subspan(static_cast<std::size_t>(sent));
-        } else if (auto ready = recover(fd, POLLOUT, deadline, path); !ready) {
-            return ready;
-        }
-    }
-    return {};
-}
-
-// At least one byte.
-Result<std::size_t> receive_some(int fd,
-                                 std::span<std::byte> bytes,
-                                 MonoTime deadline,
-                                 const std::string& path) {
-    for (;;) {
-        const ssize_t count = ::recv(fd, bytes.data(), bytes.size(), 0);
-        if (count > 0) return static_cast<std::size_t>(count);
-        if (count == 0) return closed_by_daemon(path);
-        if (auto ready = recover(fd, POLLIN, deadline, path); !ready)
-            return tl::unexpected(ready.error());
-    }
-}
-
 }  // namespace
 
-Result<Connection> Connection::open(const std::string& socket_path, Duration timeout) {
+Result<Connection> Connection::open(const std::string& socket_path,
+                                    Duration timeout,
+                                    OnProgress on_progress) {
     auto socket = connect_to(socket_path);
     if (!socket) return tl::unexpected(socket.error());
     // A put is faster with room for a whole piece; the kernel may grant less.
     constexpr int buffer_size = 1 << 20;
     std::ignore =
         ::setsockopt(socket->get(), SOL_SOCKET, SO_SNDBUF, &buffer_size, sizeof buffer_size);
-    return Connection(*std::move(socket), socket_path, timeout);
+    return Connection(*std::move(socket), socket_path, timeout, std::move(on_progress));
+}
+
+// After a call on the socket has set errno: waits if it may be repeated.
+Result<short> Connection::recover(short events) {
+    if (errno == EINTR) return short{0};
+    if (errno == EPIPE || errno == ECONNRESET) return closed_by_daemon(path_);
+    if (errno != EAGAIN) return fail(Errc::io, fmt::format("ask {}", path_), errno);
+    return wait_for(socket_.get(), events, after(system_now().mono, timeout_), path_);
+}
+
+void Connection::note_progress(std::uint64_t bytes) const {
+    if (on_progress_ && bytes > 0) on_progress_(bytes);
+}
+
+Status Connection::send_all(std::span<const std::byte> bytes) {
+    while (!bytes.empty()) {
+        const ssize_t sent = ::send(socket_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
+        if (sent > 0) {
+            bytes = bytes.subspan(static_cast<std::size_t>(sent));
+            continue;
+        }
+        // A daemon that waits for its disk takes nothing, and reports progress instead.
+        const auto ready = recover(POLLOUT | POLLIN);
+        if (!ready) return tl::unexpected(ready.error());
+        if ((*ready & POLLIN) == 0) continue;
+        if (auto received = receive_text(); !received) return received;
+    }
+    return {};
+}
+
+Result<std::size_t> Connection::receive_some(std::span<std::byte> bytes) {
+    for (;;) {
+        const ssize_t count = ::recv(socket_.get(), bytes.data(), bytes.size(), 0);
+        if (count > 0) return static_cast<std::size_t>(count);
+        if (count == 0) return closed_by_daemon(path_);
+        if (auto ready = recover(POLLIN); !ready) return tl::unexpected(ready.error());
+    }
+}
+
+Status Connection::receive_text() {
+    if (input_.size() > largest_reply)
+        return fail(Errc::internal, fmt::format("ask {}: the reply is too long", path_));
+    std::array<char, 16'384> buffer;
+    const auto count = receive_some(std::as_writable_bytes(std::span(buffer)));
+    if (!count) return tl::unexpected(count.error());
+    input_.append(buffer.data(), *count);
+    const std::size_t spaces = std::min(input_.find_first_not_of(' '), input_.size());
+    input_.erase(0, spaces);
+    note_progress(spaces * bytes_per_space);
+    return {};
 }
 
 Status Connection::send(const Request& request, ByteView bytes) {
-    const MonoTime deadline = after(system_now().mono, timeout_);
     const std::string line = encode(request) + "\n";
-    const Status sent = send_all(socket_.get(), std::as_bytes(std::span(line)), deadline, path_);
-    return sent ? send_all(socket_.get(), std::as_bytes(bytes), deadline, path_) : sent;
+    Status sent = send_all(std::as_bytes(std::span(line)));
+    if (sent) sent = send_all(std::as_bytes(bytes));
+    note_progress(bytes.size());
+    return sent;
 }
 
 Result<std::string> Connection::receive_line() {
-    const MonoTime deadline = after(system_now().mono, timeout_);
-    std::array<char, 16'384> buffer;
     for (std::size_t searched = 0;;) {
         if (const auto end = input_.find('\n', searched); end != std::string::npos) {
             std::string line = std::exchange(input_, input_.substr(end + 1));
             line.resize(end);
             return line;
         }
-        searched = input_.size();
-        if (searched > largest_reply)
-            return fail(Errc::internal, fmt::format("ask {}: the reply is too long", path_));
-        const auto count =
-            receive_some(socket_.get(), std::as_writable_bytes(std::span(buffer)), deadline, path_);
-        if (!count) return tl::unexpected(count.error());
-        input_.append(buffer.data(), *count);
+        // Spaces that were read with the last reply are about to be removed.
+        searched = input_.starts_with(' ') ? 0 : input_.size();
+        if (auto received = receive_text(); !received) return tl::unexpected(received.error());
     }
 }
 
 Status Connection::receive(std::span<std::uint8_t> bytes) {
-    const MonoTime deadline = after(system_now().mono, timeout_);
     std::size_t done = std::min(bytes.size(), input_.size());
     std::copy_n(input_.begin(), done, bytes.begin());
     input_.erase(0, done);
     while (done < bytes.size()) {
-        const auto count = receive_some(
-            socket_.get(), std::as_writable_bytes(bytes.subspan(done)), deadline, path_);
+        const auto count = receive_some(std::as_writable_bytes(bytes.subspan(done)));
         if (!count) return tl::unexpected(count.error());
         done += *count;
     }
+    note_progress(done);
     return {};
 }
 
 Result<std::string> exchange(const std::string& socket_path,
                              const Request& request,
-                             Duration timeout) {
-    auto connection = Connection::open(socket_path, timeout);
+                             Duration timeout,
+                             OnProgress on_progress) {
+    auto connection = Connection::open(socket_path, timeout, std::move(on_progress));
     if (!connection) return tl::unexpected(connection.error());
     if (auto sent = connection->send(request); !sent) return tl::unexpected(sent.error());
     return connection->receive_line();

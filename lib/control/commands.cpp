@@ -47,10 +47,10 @@ constexpr auto command_table = [] {
     using H = Handlers;
     // entry<reply, handler>(command, name, required members, optional members)
     return std::array{
-        entry<ServiceStatus, &H::status>(C::status, "status"),
-        entry<ServiceStatus, &H::status>(C::topics, "topics"),
-        entry<ServiceStatus, &H::status>(C::writers, "writers"),
-        entry<ServiceStatus, &H::status>(C::readers, "readers"),
+        entry<ServiceStatus, &H::status>(C::status, "status", none, topic),
+        entry<ServiceStatus, &H::status>(C::topics, "topics", none, topic),
+        entry<ServiceStatus, &H::status>(C::writers, "writers", none, topic),
+        entry<ServiceStatus, &H::status>(C::readers, "readers", none, topic),
         entry<EventPage, &H::events>(C::events, "events", none, after | run),
         entry<NoData, &H::stop>(C::stop, "stop", none, goodbye),
         entry<PurgeOutcome, &H::purge>(

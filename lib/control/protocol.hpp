@@ -27,6 +27,9 @@ inline constexpr std::size_t largest_request = 64U << 10U;
 // Enough for 20,000 writers with long names; a client stops reading there.
 inline constexpr std::size_t largest_reply = 64U << 20U;
 
+// Of the stores' traffic, for each space that precedes a late reply.
+inline constexpr std::size_t bytes_per_space = 1U << 20U;
+
 inline constexpr std::size_t longest_origin = 256;
 
 [[nodiscard]] std::string encode(Request request);

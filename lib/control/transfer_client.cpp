@@ -1,6 +1,5 @@
 #include "control/transfer_client.hpp"
 
-#include "control/client.hpp"
 #include "model/sample_decoder.hpp"
 
 #include <algorithm>
@@ -24,7 +23,9 @@ Result<Data> data_of(Result<Reply<Data>> reply) {
 
 template <class Data>
 Result<Data> ask_for(const DaemonAddress& daemon, const Request& request) {
-    return data_of(ask<Data>(daemon.socket_path, request, daemon.timeout));
+    return data_of(decode_reply<Data>(
+        request.command,
+        exchange(daemon.socket_path, request, daemon.timeout, daemon.on_progress)));
 }
 
 // Returns whether more pieces follow.
@@ -77,7 +78,7 @@ Result<std::unique_ptr<ContentSource>> get(const DaemonAddress& daemon,
                                            const std::string& topic,
                                            std::uint64_t version,
                                            Authors authors) {
-    auto connection = Connection::open(daemon.socket_path, daemon.timeout);
+    auto connection = Connection::open(daemon.socket_path, daemon.timeout, daemon.on_progress);
     if (!connection) return tl::unexpected(connection.error());
     Buffer piece;
     Request request = transfer_request(Command::get, daemon, topic);
@@ -142,7 +143,7 @@ Result<std::unique_ptr<Put>> Put::begin(const DaemonAddress& daemon,
     encode_description(description, encoded);
     if (encoded.size() > largest_description)
         return fail(Errc::resource_limit, "the topic has too many writers or types for a put");
-    auto connection = Connection::open(daemon.socket_path, daemon.timeout);
+    auto connection = Connection::open(daemon.socket_path, daemon.timeout, daemon.on_progress);
     if (!connection) return tl::unexpected(connection.error());
     auto impl = std::make_unique<Impl>(Impl{*std::move(connection)});
     Request request = transfer_request(Command::put, daemon, description.topic);

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "base/time.hpp"
+#include "control/client.hpp"
 #include "model/backup.hpp"
 #include "model/topic_history.hpp"
 #include "model/transfer.hpp"
@@ -20,6 +21,7 @@ struct DaemonAddress {
     std::string socket_path;
     std::optional<std::uint32_t> domain{};  // empty: the daemon's first
     Duration timeout{std::chrono::seconds{60}};
+    OnProgress on_progress{};
 };
 
 // Answers at once if the daemon's Feed::state differs from `known_state`. Otherwise it answers when
@@ -33,9 +35,9 @@ struct DaemonAddress {
 [[nodiscard]] Status report_backup(const DaemonAddress& daemon, const BackupReport& report);
 
 // The topic's content at one moment, whatever is published while it is read. A topic without
-// samples has an empty description and is no error. The daemon ends a get that is not read for 30
-// s. Further errors, also of next(): unavailable (the topic was removed or moved meanwhile; ask
-// again), corrupt, not_found (no such version). Version 0 is the current state.
+// samples has an empty description and is no error. The daemon ends a get that is not read (see
+// PROTOCOL.md). Further errors, also of next(): unavailable (the topic was removed or moved
+// meanwhile; ask again), corrupt, not_found (no such version). Version 0 is the current state.
 [[nodiscard]] Result<std::unique_ptr<ContentSource>> get(const DaemonAddress& daemon,
                                                          const std::string& topic,
                                                          std::uint64_t version = 0,
@@ -51,7 +53,7 @@ struct DaemonAddress {
                                            bool is_pinned);
 
 // Sets a topic's state, over all its groups. Nothing changes before commit(), and that is all or
-// nothing. A put without samples empties the topic. The daemon ends a put that is silent for 30 s,
+// nothing. A put without samples empties the topic. The daemon ends a put that is silent for long,
 // and takes at most four at a time.
 //
 // Further errors, each before any change and with the fix in its text: configuration (no rule keeps

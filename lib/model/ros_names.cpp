@@ -57,6 +57,11 @@ std::string dds_topic_of_ros(std::string_view ros) {
     return std::string(topic_prefix) + std::string(ros);
 }
 
+std::vector<std::string> possible_topics(const std::string& typed) {
+    // Every name below rt/ is shown as a ROS 2 topic, also one that ROS 2 would reject.
+    return {typed, dds_topic_of_ros(typed.starts_with('/') ? typed : "/" + typed)};
+}
+
 std::optional<std::string> ros_topic_of_dds(std::string_view topic) {
     const bool ros = topic.size() > topic_prefix.size() + 1 && topic.starts_with(topic_prefix) &&
                      topic[topic_prefix.size()] == '/';

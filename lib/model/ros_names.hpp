@@ -7,11 +7,15 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace durability {
 
 // "/tf_static" -> "rt/tf_static". Globs stay what they are. `ros` begins with '/'.
 [[nodiscard]] std::string dds_topic_of_ros(std::string_view ros);
+// What may be meant by a name that somebody typed, the likeliest first: "/map" and "map" are also
+// "rt/map".
+[[nodiscard]] std::vector<std::string> possible_topics(const std::string& typed);
 // "rt/tf_static" -> "/tf_static"; nothing for a topic that is none of ROS 2.
 [[nodiscard]] std::optional<std::string> ros_topic_of_dds(std::string_view topic);
 

@@ -6,8 +6,9 @@
 
 namespace durability::runtime {
 
-std::vector<TopicEffect> DomainRuntime::reload(const Config& config) {
-    auto effects = service_->reload(config, system_now());
+std::vector<TopicEffect> DomainRuntime::reload(const Config& config,
+                                               std::span<const TopicRule> changed) {
+    auto effects = service_->reload(config, system_now(), changed);
     turn();
     return effects;
 }

@@ -82,7 +82,8 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
         return tl::unexpected(retired.error());
     // It lies in memory, and outlives the daemon.
     const bool is_first_of_boot = ::access(store_options.memory_directory.c_str(), F_OK) != 0;
-    const auto files = std::make_shared<store::PosixFileSystem>();
+    const auto files = std::make_shared<store::PosixFileSystem>(store_options.disk_directory,
+                                                                runtime->disk_meter_);
     std::vector<store::Completion> recovered;
     auto store = store::Store::open(*files, store_options, now.wall, recovered, progress);
     for (store::Completion& completion : recovered) {

@@ -84,8 +84,11 @@ class DomainRuntime {
     // A few sums, for a line; not called while the store does not answer.
     void summary(std::function<void(Summary)> done);
     [[nodiscard]] std::uint64_t activity() const { return service_->activity(); }
+    // See Runtime::disk_traffic().
+    [[nodiscard]] std::uint64_t disk_traffic() const { return *disk_meter_; }
     // Another configuration is in force; see DomainService::reload().
-    [[nodiscard]] std::vector<TopicEffect> reload(const Config& config);
+    [[nodiscard]] std::vector<TopicEffect> reload(const Config& config,
+                                                  std::span<const TopicRule> changed);
     // See StoreThread.
     void ask_pulse();
     [[nodiscard]] bool has_pulse() const;
@@ -187,6 +190,8 @@ class DomainRuntime {
     std::vector<net::Interface> host_interfaces_;  // also those that are not in use
     std::vector<rtps::Transmit> transmits_;
     store::StoreStatus last_status_;
+    std::shared_ptr<std::atomic<std::uint64_t>> disk_meter_{
+        std::make_shared<std::atomic<std::uint64_t>>(0)};
     StoreRequests requests_;
     Transfers transfers_{requests_, service_, [this] { turn(); }};
     struct WaitingForOpen {

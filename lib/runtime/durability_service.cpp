@@ -1,5 +1,6 @@
 // include/durability/service.hpp: the runtime on a thread of its own, asked from any other.
 #include "config/derived_limits.hpp"
+#include "config/rule_lookup.hpp"
 #include "durability/service.hpp"
 #include "net/asio.hpp"
 #include "runtime/pending_answer.hpp"
@@ -59,7 +60,7 @@ class DurabilityService::Impl {
   private:
     void run(const std::shared_ptr<runtime::PendingAnswer<void>>& started);
     runtime::RuntimeHooks hooks();
-    void put_in_force(runtime::RuleBook rules);
+    void put_in_force(runtime::RuleBook rules, const ServeChange& change = {});
     void apply(const ServeChange& change, const runtime::Answer<void>& answer);
     void serve_unnamed(bool on, const runtime::Answer<void>& answer);
     [[nodiscard]] bool on_loop() const { return std::this_thread::get_id() == loop_.load(); }
@@ -174,10 +175,15 @@ Result<T> DurabilityService::Impl::ask(std::function<void(runtime::Answer<T>)> w
                 "the service has not answered within 10 s; the request is still in progress");
 }
 
-void DurabilityService::Impl::put_in_force(runtime::RuleBook rules) {
+void DurabilityService::Impl::put_in_force(runtime::RuleBook rules, const ServeChange& change) {
     Config config = runtime_->config();
     config.topics = rules.rules();
-    runtime_->reload(config);
+    std::vector<TopicRule> changed;
+    std::ranges::copy_if(config.topics, std::back_inserter(changed), [&](const TopicRule& rule) {
+        const auto is_it = std::bind_front(config::have_same_selection, std::cref(rule));
+        return std::ranges::any_of(change.add, is_it) || std::ranges::any_of(change.widen, is_it);
+    });
+    runtime_->reload(std::move(config), changed);
     rules_ = std::move(rules);
 }
 
@@ -195,7 +201,7 @@ void DurabilityService::Impl::apply(const ServeChange& change,
                                        change.topic,
                                        runtime::RuleBook::max_added)));
     }
-    put_in_force(std::move(changed));
+    put_in_force(std::move(changed), change);
     if (change.type) runtime_->describe_type(change.topic, *change.type);
     runtime_->when_open(change.topic, answer);
 }

@@ -321,15 +321,14 @@ std::vector<RuleForTopic> Runtime::rules(const std::string& topic) const {
     return config::rules_for(impl_->config, topic);
 }
 
-std::vector<TopicEffect> Runtime::reload(const Config& config) {
+std::vector<TopicEffect> Runtime::reload(Config config, std::span<const TopicRule> changed) {
     // As many as the process may have.
-    const std::uint64_t open_files = impl_->config.limits.open_files;
-    impl_->config = config;
-    impl_->config.limits.open_files = open_files;
+    config.limits.open_files = impl_->config.limits.open_files;
     if (impl_->rate.rate() != config.replay.max_rate) impl_->rate.set_rate(config.replay.max_rate);
+    impl_->config = std::move(config);
     std::vector<TopicEffect> effects;
     for (const auto& domain : impl_->domains) {
-        auto more = domain->reload(impl_->config);
+        auto more = domain->reload(impl_->config, changed);
         std::move(more.begin(), more.end(), std::back_inserter(effects));
     }
     return effects;
@@ -354,6 +353,13 @@ std::vector<std::string> Runtime::silent_threads() const {
 
 std::uint64_t Runtime::activity() const {
     return impl_->activity();
+}
+
+std::uint64_t Runtime::disk_traffic() const {
+    std::uint64_t sum = 0;
+    for (const auto& domain : impl_->domains)
+        sum += domain->disk_traffic();
+    return sum;
 }
 
 void Runtime::describe_type(const std::string& topic, const service::TypeGiven& given) {

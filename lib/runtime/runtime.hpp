@@ -109,7 +109,8 @@ class Runtime {
     [[nodiscard]] std::vector<RuleForTopic> rules(const std::string& topic) const;
     // Another configuration, at any time: what needs a restart must be as before. Returns the
     // topics that are served otherwise than before.
-    std::vector<TopicEffect> reload(const Config& config);
+    // `changed`: if not empty, only these rules are new.
+    std::vector<TopicEffect> reload(Config config, std::span<const TopicRule> changed = {});
 
     // Wakes the threads that have come round since they were last asked, and asks them again.
     void ask_pulses();
@@ -119,6 +120,8 @@ class Runtime {
 
     // Differs from the last time when anything was stored, or came, or went.
     [[nodiscard]] std::uint64_t activity() const;
+    // The bytes that the stores have read, written and synced on disk.
+    [[nodiscard]] std::uint64_t disk_traffic() const;
 
     // Stops accepting, commits what was received, says good-bye where the configuration (or
     // `goodbye`) asks for it, releases the lease, and lets context().run() return. Bounded: a stuck

@@ -193,14 +193,16 @@ void DomainService::set_addresses(std::vector<Locator> announce_to,
     servers_->set_addresses(options_.server_addresses);
 }
 
-std::vector<TopicEffect> DomainService::reload(Config next, Now now) {
+std::vector<TopicEffect> DomainService::reload(Config next,
+                                               Now now,
+                                               std::span<const TopicRule> changed) {
     take_samples(now);
     ingest_->flush(now);
     const Config before = std::exchange(options_.config, std::move(next));
     services_->follow_config();
     replication_->follow_config(now.mono);
     publishers_->strangers().review_all();
-    std::vector<TopicEffect> effects = topics_->reload(before, now);
+    std::vector<TopicEffect> effects = topics_->reload(before, changed, now);
     start_sync(now);
     if (announced()) launches_->start(now.mono);
     for (const auto& [guid, writer] : participants_[Side::ingest]->sedp().writers())

@@ -68,8 +68,10 @@ class DomainService {
     }
     // Another configuration is in force, all of it; what needs a restart must be as before. Returns
     // the topics that are served otherwise than before; what is asked of the store for that is on
-    // its way.
-    [[nodiscard]] std::vector<TopicEffect> reload(Config next, Now now);
+    // its way. `changed`: if not empty, only these rules are new.
+    [[nodiscard]] std::vector<TopicEffect> reload(Config next,
+                                                  Now now,
+                                                  std::span<const TopicRule> changed = {});
     void set_own_addresses(std::vector<IpAddress> addresses, Now now);
     // See discovery::Spdp::set_networks().
     void set_networks(const std::vector<Network>& networks,

@@ -29,6 +29,8 @@ class ValueSink {
     virtual void scalar(const Scalar& value) = 0;
     // Asked before each number of a list. True: the sink does not need the `count` that are left.
     virtual bool skips_numbers(std::size_t /*count*/) { return false; }
+    // Asked before each element of a list. True: the sink needs nothing more.
+    [[nodiscard]] virtual bool is_full() const { return false; }
 };
 
 }  // namespace durability::types

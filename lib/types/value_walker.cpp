@@ -228,7 +228,7 @@ void ValueWalker::take_elements(const ShapeNode& node, std::span<const std::uint
                           element.meaning != Meaning::enumeration &&
                           std::size_t{told} * element.width <= cursor_.remaining();
     for (std::uint32_t i = 0; i < told && cursor_.ok(); ++i) {
-        if (may_skip && sink_->skips_numbers(told - i)) {
+        if ((may_skip && sink_->skips_numbers(told - i)) || (inner.empty() && sink_->is_full())) {
             skip_values(shape_, node.element, told - i, cursor_);
             break;
         }

@@ -12,11 +12,11 @@ if(DURABILITYD_PEERS AND TARGET durabilityd)
         main.cpp checksum.cpp crowd_row.cpp curves.cpp disk_row.cpp ingest_rows.cpp late_crowd.cpp late_join_rows.cpp
         latency_row.cpp memory_row.cpp numbers.cpp picture.cpp recovery_row.cpp report.cpp rest_row.cpp settings.cpp
         disk_sync.cpp robot_rows.cpp stream.cpp wear_row.cpp world.cpp launch_row.cpp table_row.cpp link_row.cpp
-        growth_rows.cpp page_row.cpp ../interop/networks.cpp)
+        growth_rows.cpp page_row.cpp interface_rows.cpp tool_steps.cpp ../interop/networks.cpp)
     target_include_directories(durability_bench PRIVATE ${CMAKE_SOURCE_DIR}/tests)
     target_link_libraries(durability_bench
         PRIVATE durability_warnings durability_test_keystore durability_sim_peers durability_test_processes
-            durability_test_wire durability::control durability::base fmt::fmt nlohmann_json::nlohmann_json Boost::program_options)
+            durability_test_wire durability::runtime durability::state durability::control durability::base fmt::fmt nlohmann_json::nlohmann_json Boost::program_options)
     # A report says what it compares with.
     find_package(CycloneDDS REQUIRED)
     find_package(fastdds QUIET)

@@ -3,7 +3,7 @@
 #include "numbers.hpp"
 #include "rows.hpp"
 #include "sim/udp_peers.hpp"
-#include "world.hpp"
+#include "tool_steps.hpp"
 
 #include "base/clock.hpp"
 #include "control/client.hpp"
@@ -182,7 +182,7 @@ Lines status_pause(const Settings& settings) {
     constexpr double target = 0.25;
     ModelRobot robot(settings, robot_with_many_topics.divided(settings.divisor));
     std::ignore = robot.record();
-    const std::string socket = (robot.world().directory() / "run" / "control.sock").string();
+    const std::string socket = socket_of(robot.world());
     std::vector<double> requests;
     std::vector<double> pauses;
     for (std::size_t run = 0; run < 3 * settings.runs; ++run) {

@@ -48,6 +48,9 @@ const std::vector<Named<Lines>>& rows() {
                                                {"R12", growth},
                                                {"R13", status_pause},
                                                {"R14", map_page},
+                                               {"I1", commands_among_topics},
+                                               {"I2", commands_on_a_map},
+                                               {"I3", library_serve},
                                                {"S1", ingest_secured},
                                                {"W1", wear}};
     return all;

@@ -62,5 +62,11 @@ namespace durability::bench {
 [[nodiscard]] Lines status_pause(const Settings& settings);
 // The web page of a 16 MB map with one pin, against `export --map` of both.
 [[nodiscard]] Lines map_page(const Settings& settings);
+// Commands among a hundred times as many topics.
+[[nodiscard]] Lines commands_among_topics(const Settings& settings);
+// Commands on a 16 MB map, against programs that do the same work.
+[[nodiscard]] Lines commands_on_a_map(const Settings& settings);
+// The library's serve() for ten times as many topics.
+[[nodiscard]] Lines library_serve(const Settings& settings);
 
 }  // namespace durability::bench

@@ -207,8 +207,8 @@ TEST_CASE("what is no request is refused with a reason") {
                Contains("goodbye is neither true nor false"));
     CHECK_THAT(reason(R"({"command":"topics","goodbye":true})"),
                Contains("topics takes no member goodbye"));
-    CHECK_THAT(reason(R"({"topic":"a","command":"status"})"),
-               Contains("status takes no member topic"));
+    CHECK_THAT(reason(R"({"topic":"a","command":"limits"})"),
+               Contains("limits takes no member topic"));
     CHECK_THAT(reason(R"({"command":"purge"})"), Contains("purge needs the member topic"));
     CHECK_THAT(reason(R"({"command":"purge","topic":""})"), Contains("topic names no topic"));
     CHECK_THAT(reason(R"({"command":"purge","topic":5})"), Contains("topic is not a text"));

@@ -41,7 +41,8 @@ class Server {
                 ++answered;
                 answer(control::encode_reply("{\"text\":\"" + std::string(size, 'x') + "\"}"));
             },
-            times);
+            times,
+            [] { return 0U; });
         if (!opened) FAIL(opened.error().text());
         server_ = *std::move(opened);
         loop_ = std::thread([this] { context_.run(); });

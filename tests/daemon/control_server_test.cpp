@@ -10,6 +10,7 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <catch2/catch.hpp>
 
+#include <atomic>
 #include <condition_variable>
 #include <future>
 #include <mutex>
@@ -41,7 +42,8 @@ class Server {
                 held_.push_back(std::move(answer));
                 arrived_.notify_all();
             },
-            times);
+            times,
+            [this] { return traffic.load(); });
         if (!opened) FAIL(opened.error().text());
         server_ = *std::move(opened);
         loop_ = std::thread([this] { context_.run(); });
@@ -54,6 +56,9 @@ class Server {
     }
     Server(const Server&) = delete;
     Server& operator=(const Server&) = delete;
+
+    std::atomic<std::uint64_t> traffic{0};
+
     [[nodiscard]] std::string path() const { return folder_.path("control.sock"); }
 
     void close() {
@@ -161,6 +166,26 @@ TEST_CASE("whoever is not answered in time is told so, and may ask again") {
     CHECK_THAT(client.hear(), Contains("unknown command launch"));
 }
 
+TEST_CASE("a command outlasts both timeouts while the disk makes progress") {
+    constexpr auto timeout = 1'500ms;
+    Server server(timeout);
+    std::atomic<std::uint64_t> reported{0};
+    auto reply = std::async(std::launch::async, [&] {
+        return control::exchange(server.path(),
+                                 control::Request{control::Command::status},
+                                 timeout + 1s,
+                                 [&](std::uint64_t bytes) { reported += bytes; });
+    });
+    server.wait_for(1);
+    constexpr std::uint64_t step = 3U << 20U;
+    for (std::uint64_t second = 1; second <= 3; ++second) {
+        server.traffic += step;
+        REQUIRE(test::wait_until([&] { return reported == second * step; }, test::patience));
+    }
+    server.give(0, "done");
+    CHECK(reply.get() == "done");
+}
+
 TEST_CASE("an answer to a client that has gone, and a second answer, do no harm") {
     Server server(20s);
     {
@@ -186,9 +211,13 @@ TEST_CASE("an answer may outlive the server") {
         boost::asio::io_context context;
         const test::ScratchFolder folder;
         auto server = ControlServer::open(
-            context, folder.path("s"), [&](const control::Request&, ControlServer::Answer answer) {
+            context,
+            folder.path("s"),
+            [&](const control::Request&, ControlServer::Answer answer) {
                 kept = std::move(answer);
-            });
+            },
+            {},
+            [] { return 0U; });
         REQUIRE(server.has_value());
         Client client(folder.path("s"));
         client.say(question);
@@ -205,7 +234,11 @@ TEST_CASE("a daemon takes no control socket that another one answers at") {
     boost::asio::io_context context;
     const auto open = [&] {
         return ControlServer::open(
-            context, first.path(), [](const control::Request&, const ControlServer::Answer&) {});
+            context,
+            first.path(),
+            [](const control::Request&, const ControlServer::Answer&) {},
+            {},
+            [] { return 0U; });
     };
     const auto refused = open();
     REQUIRE_FALSE(refused.has_value());

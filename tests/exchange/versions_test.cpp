@@ -63,6 +63,25 @@ TEST_CASE("a rollback brings a version back, and can itself be undone") {
     failed(69, run({"echo", "/map", "--version", "2"}));
 }
 
+TEST_CASE("the daemon sends the rows of one topic alone, by either of its names") {
+    Robot robot;
+    robot.start();
+    import_floors(robot, {"first"});
+    succeeded(robot.tool({"import", robot.file_with({latched("rt/other/map", "second")})}));
+    const auto topics_for = [&](const std::string& name) {
+        const auto reply = control::ask<ServiceStatus>(
+            robot.socket(), {.command = control::Command::topics, .topic = name});
+        Words topics;
+        for (const TopicStatus& row : reply.value().data.domains.at(0).topics)
+            topics.push_back(row.topic);
+        return topics;
+    };
+    CHECK(topics_for("").size() == 2);
+    CHECK(topics_for("/map") == Words{"rt/map"});
+    CHECK(topics_for("rt/other/map") == Words{"rt/other/map"});
+    CHECK(topics_for("/none").empty());
+}
+
 TEST_CASE("a pinned state stays, and the rule says how many others do") {
     Robot robot;
     robot.folder.write("durabilityd.yaml",

@@ -47,6 +47,19 @@ TEST_CASE_METHOD(Fleet, "a new card restores, and sends nothing again") {
     CHECK(head("r1").versions.empty());
 }
 
+TEST_CASE("the first backup of ten times as many small topics sends about ten times as much") {
+    const auto bytes_for = [](int topics) {
+        Simulation fleet;
+        Member& robot = fleet.add("r1", {"*"});
+        for (int topic = 0; topic < topics; ++topic)
+            robot.daemon.publish("t" + std::to_string(topic), "value");
+        REQUIRE(fleet.run_until([&] { return std::ssize(fleet.head("r1").topics) == topics; }));
+        CHECK(fleet.stored("r1", "t7") == "value");
+        return robot.bytes_up;
+    };
+    CHECK(bytes_for(200) <= 12 * bytes_for(20));
+}
+
 TEST_CASE_METHOD(Fleet, "a store that is replaced under a running link is no delete") {
     robot.daemon.topics.clear();
     robot.daemon.store = "second";

@@ -10,7 +10,9 @@
 #include <atomic>
 #include <csignal>
 #include <cstdlib>
+#include <exception>
 #include <fstream>
+#include <iostream>
 #include <iterator>
 #include <map>
 #include <sstream>
@@ -140,6 +142,11 @@ World::World(std::uint32_t domain, std::string_view topics, std::string_view mor
     std::filesystem::create_directory(state_directory());
     std::filesystem::create_directory(directory() / "run");
     configure(topics, more);
+}
+
+World::~World() {
+    if (std::uncaught_exceptions() > 0 && has_daemon())
+        std::cerr << "The daemon's log:\n" << daemon_->output() << '\n';
 }
 
 void World::configure(std::string_view topics, std::string_view more) const {

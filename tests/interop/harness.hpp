@@ -64,6 +64,8 @@ class World {
     explicit World(std::string_view topics = "", std::string_view more = "");
     // On a domain that another one has: a second daemon.
     World(std::uint32_t domain, std::string_view topics, std::string_view more);
+    // Prints the daemon's log if the test is ending with a failure.
+    ~World();
 
     // For the next start of the daemon.
     void configure(std::string_view topics, std::string_view more) const;

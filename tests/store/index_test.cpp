@@ -216,6 +216,25 @@ TEST_CASE_METHOD(Indexed, "an index counts as stored bytes, and goes with its sa
     CHECK(paths(".index").empty());
 }
 
+TEST_CASE_METHOD(Indexed, "the index of purged samples goes while another segment is indexed") {
+    start();
+    write(1, 10, 500);
+    sweep();
+    const std::string purged = only(".index");
+    const GroupHandle first = std::exchange(topic, world.group(unkeyed_topic("u", keep_all())));
+    write(1, 20, large);
+    const Sweep now{wall_at(1'800'000'000), {}};
+    world.tell(now);
+    world.tell(PurgeSamples{1, first, {}, {}});
+    while (world.store->work_due() && paths(".index").size() == 1) {
+        world.store->do_slice(world.out);
+        world.sync();
+        world.tell(now);
+    }
+    CHECK(world.store->work_due());
+    CHECK_FALSE(files.content(purged));
+}
+
 TEST_CASE_METHOD(Indexed, "a disk without space for an index stores as before") {
     start();
     write(1, 10, 500);

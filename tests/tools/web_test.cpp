@@ -73,7 +73,7 @@ WebAnswer answer(const Site& site,
 
 std::string brief(const std::function<void(types::ValueSink&)>& tell) {
     std::string text;
-    BriefValue value([&](std::string_view more) { text += more; });
+    BriefValue value(text, SIZE_MAX);
     tell(value);
     return text;
 }

@@ -2,6 +2,7 @@
 
 #include "types/topic_keys.hpp"
 
+#include "config/rule_lookup.hpp"
 #include "discovery/matching.hpp"
 #include "service/ingest/ingest.hpp"
 #include "service/replay/replay.hpp"
@@ -60,7 +61,7 @@ void TopicManager::start(std::vector<store::OpenedGroup> stored, bool has_record
     for (store::OpenedGroup& group : stored)
         dormant_.emplace(group.meta.key, std::move(group.meta));
     open_dormant(now);
-    open_exact_rules(now);
+    open_exact_rules(context_.config.topics, now);
 }
 
 // Observed groups come last, because each needs a kept group beside it. They keep their contract.
@@ -142,9 +143,9 @@ Result<std::uint64_t> TopicManager::adopt(const std::string& topic, Now now) {
     return keys.size();
 }
 
-void TopicManager::open_exact_rules(Now now) {
+void TopicManager::open_exact_rules(std::span<const TopicRule> rules, Now now) {
     if (phase_ == Phase::offline) return;
-    for (const TopicRule& rule : context_.config.topics) {
+    for (const TopicRule& rule : rules) {
         if (!is_exact(rule)) continue;
         GroupMeta meta;
         meta.key = key_of(rule, context_.access);
@@ -166,9 +167,13 @@ bool TopicManager::is_needed(const ServedGroup& group) const {
 }
 
 void TopicManager::serve_all(Now now) {
+    serve_by(context_.config.topics, now);
+}
+
+void TopicManager::serve_by(std::span<const TopicRule> rules, Now now) {
     open_dormant(now);
     on_writers_admitted(ingest_.follow_rules(now), now);
-    open_exact_rules(now);
+    open_exact_rules(rules, now);
 }
 
 bool TopicManager::is_loading() const {
@@ -208,15 +213,26 @@ void TopicManager::on_group_opened(const store::GroupOpened& opened, Now now) {
     announce_settled(now);
 }
 
-std::vector<TopicEffect> TopicManager::reload(const Config& before, Now now) {
+std::set<GroupKey> TopicManager::groups_under(std::span<const TopicRule> rules) const {
+    std::set<GroupKey> keys;
+    for (const auto& entry : context_.groups.all()) {
+        const auto names_it = [&](const TopicRule& rule) {
+            return config::matches_name(rule, entry.first.topic);
+        };
+        if (rules.empty() || std::ranges::any_of(rules, names_it)) keys.insert(entry.first);
+    }
+    return keys;
+}
+
+std::vector<TopicEffect> TopicManager::reload(const Config& before,
+                                              std::span<const TopicRule> changed,
+                                              Now now) {
     std::vector<TopicEffect> effects;
     const auto note = [&](const GroupKey& key, TopicEffect::Kind kind) {
         effects.push_back({context_.domain, key.topic, key.type, kind});
     };
-    reconfigure_store(before);
-    std::set<GroupKey> known;
-    for (const auto& [key, group] : context_.groups.all())
-        known.insert(key);
+    const std::set<GroupKey> known = groups_under(changed);
+    reconfigure_store(before, known);
     std::vector<std::pair<ServedGroup*, ServePolicy>> policies_before;  // of those that change
     bool is_any_withdrawn = false;
     std::vector<discovery::EndpointData> not_served;
@@ -246,23 +262,24 @@ std::vector<TopicEffect> TopicManager::reload(const Config& before, Now now) {
     if (is_any_withdrawn) retract_unowned(now);
     for (const discovery::EndpointData& writer : not_served)
         ingest_.readers().attach_echoes(writer);
-    serve_all(now);
+    serve_by(changed.empty() ? context_.config.topics : changed, now);
     replay_.retry_refused(now);
     replay_.wake_waiting();
-    for (const auto& [key, group] : context_.groups.all()) {
+    for (const GroupKey& key : groups_under(changed)) {
         if (!known.contains(key)) note(key, TopicEffect::Kind::served);
     }
     return effects;
 }
 
 // Before any group is opened under the new rules.
-void TopicManager::reconfigure_store(const Config& before) {
+void TopicManager::reconfigure_store(const Config& before, const std::set<GroupKey>& keys) {
     store::Reconfigure command{context_.config.limits,
                                key_finders(context_.config),
                                {},
                                context_.peer_sync->has_members()};
-    for (const auto& [key, group] : context_.groups.all()) {
+    for (const GroupKey& key : keys) {
         if (key_layout(before, key) == key_layout(context_.config, key)) continue;
+        ServedGroup* const group = context_.groups.find(key);
         if (group->state == ServedGroup::State::open) types_.on_layout_changed(*group);
         command.keys_changed.push_back(key);
     }

@@ -38,7 +38,9 @@ class TopicManager {
     void serve_all(Now now);
     // Applies the context's new rules as a restart would (semantics.md, section 3). Until then, the
     // groups point to the rules of `before`.
-    [[nodiscard]] std::vector<TopicEffect> reload(const Config& before, Now now);
+    [[nodiscard]] std::vector<TopicEffect> reload(const Config& before,
+                                                  std::span<const TopicRule> changed,
+                                                  Now now);
     // Serves the topic's withheld groups from now on, and returns their number. Error: permission.
     [[nodiscard]] Result<std::uint64_t> adopt(const std::string& topic, Now now);
 
@@ -88,9 +90,12 @@ class TopicManager {
     void admit_standby_writers(Now now);
     // Returns whether DDS Security keeps the stored group from being served.
     [[nodiscard]] bool withhold(const GroupKey& key, Now now);
-    void open_exact_rules(Now now);
+    void serve_by(std::span<const TopicRule> rules, Now now);
+    void open_exact_rules(std::span<const TopicRule> rules, Now now);
     void give_type(ServedGroup& group);
-    void reconfigure_store(const Config& before);
+    void reconfigure_store(const Config& before, const std::set<GroupKey>& keys);
+    // The groups whose topics these rules name; all groups for no rules.
+    [[nodiscard]] std::set<GroupKey> groups_under(std::span<const TopicRule> rules) const;
     // Returns what changes for the group: its storage, its contract, both or nothing.
     [[nodiscard]] std::vector<TopicEffect::Kind> apply_rule(ServedGroup& group,
                                                             const TopicRule* rule);

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <csetjmp>
+#include <memory>
 #include <new>
 #include <optional>
 #include <string>
@@ -65,6 +66,10 @@ class NetpbmReader {
         if (std::uint64_t{width} * height * channels_ > file_.size() - std::min(at_, file_.size()))
             return damage("the image ends too early");
         sink.begin(width, height);
+        if (is_binary_ && channels_ == 1 && white_ == UINT8_MAX) {
+            read_bytes(*size, sink);
+            return {};
+        }
         for (std::uint32_t row = 0; row < height; ++row) {
             for (std::uint32_t column = 0; column < width; ++column) {
                 const auto pixel = next_pixel();
@@ -79,6 +84,15 @@ class NetpbmReader {
     [[nodiscard]] tl::unexpected<Error> damage(std::string_view what) const {
         return fail(Errc::corrupt,
                     fmt::format("damaged at offset {}: {}", std::min(at_, file_.size()), what));
+    }
+
+    // The format of map_saver.
+    void read_bytes(ImageSize size, PixelSink& sink) {
+        std::array<Pixel, UINT8_MAX + 1> palette;
+        for (std::uint32_t grey = 0; grey < palette.size(); ++grey)
+            palette.at(grey) = pixel_of({&grey, 1}, white_);
+        for (std::uint32_t row = 0; row < size.height; ++row, at_ += size.width)
+            sink.set_row(row, file_.subspan(at_, size.width), palette);
     }
 
     // A decimal number behind blanks and comments.
@@ -268,15 +282,12 @@ Result<Buffer> encode_png(ImageSize size, ByteView pixels) {
     image.width = size.width;
     image.height = size.height;
     image.format = PNG_FORMAT_RGBA;
-    png_alloc_size_t bytes = 0;
-    const auto write = [&](void* out) {
-        return ::png_image_write_to_memory(&image, out, &bytes, 0, pixels.data(), 0, nullptr) != 0;
-    };
-    // The first pass only measures the file.
-    if (write(nullptr)) {
-        Buffer file(bytes);
-        if (write(file.data())) return file;
-    }
+    image.flags = PNG_IMAGE_FLAG_FAST;
+    png_alloc_size_t bytes = PNG_IMAGE_PNG_SIZE_MAX(image);
+    // Pages that libpng does not reach take no memory.
+    const auto file = std::make_unique_for_overwrite<std::uint8_t[]>(bytes);
+    if (::png_image_write_to_memory(&image, file.get(), &bytes, 0, pixels.data(), 0, nullptr) != 0)
+        return Buffer(file.get(), file.get() + bytes);
     return fail(Errc::resource_limit,
                 fmt::format("the grid does not fit a PNG file: {}", printable(image.message)));
 }

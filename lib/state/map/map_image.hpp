@@ -37,6 +37,8 @@ class PixelSink {
     virtual void begin(std::uint32_t width, std::uint32_t height) = 0;
     // In any order. Row 0 is the top.
     virtual void set(std::uint32_t column, std::uint32_t row, const Pixel& pixel) = 0;
+    // A whole row of an image with one byte for each pixel, which indexes `palette`.
+    virtual void set_row(std::uint32_t row, ByteView pixels, std::span<const Pixel> palette) = 0;
 };
 
 // Nothing if `front`, the first bytes of a file, has no whole header of a known format.

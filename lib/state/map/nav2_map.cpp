@@ -29,21 +29,45 @@ class GridBuilder final : public PixelSink {
         loaded_.message = wire::encode_grid_front(grid, width * height, now_);
         loaded_.message.resize(loaded_.message.size() + std::size_t{width} * height, unknown_cell);
     }
-    // The top row of the image is the last of the message.
     void set(std::uint32_t column, std::uint32_t row, const Pixel& pixel) override {
         if (pixel != last_pixel_) {
             last_pixel_ = pixel;
-            cell_ = cell_of(pixel, map_, loader_);
-            other_cell_ = cell_of(pixel, map_, other_loader(loader_));
+            last_cells_ = cells_of(pixel);
         }
-        loaded_.message[loaded_.message.size() - (std::size_t{row} + 1) * width_ + column] = cell_;
-        if (cell_ == other_cell_) return;
-        ++loaded_.differing_cells;
-        if (other_cell_ == occupied_cell) ++loaded_.missing_obstacles;
+        cells_in(row)[column] = last_cells_.own;
+        count(last_cells_);
+    }
+    void set_row(std::uint32_t row, ByteView pixels, std::span<const Pixel> palette) override {
+        for (std::size_t i = palette_.size(); i < palette.size(); ++i)
+            palette_.push_back(cells_of(palette[i]));
+        std::ranges::transform(pixels, cells_in(row).begin(), [this](std::uint8_t pixel) {
+            const Cells cells = palette_[pixel];
+            count(cells);
+            return cells.own;
+        });
     }
     [[nodiscard]] LoadedMap take() { return std::move(loaded_); }
 
   private:
+    // What the chosen loader makes of a pixel, and what the other one does.
+    struct Cells {
+        std::uint8_t own{0};
+        std::uint8_t other{0};
+    };
+
+    [[nodiscard]] Cells cells_of(const Pixel& pixel) const {
+        return {cell_of(pixel, map_, loader_), cell_of(pixel, map_, other_loader(loader_))};
+    }
+    // The top row of the image is the last of the message.
+    [[nodiscard]] std::span<std::uint8_t> cells_in(std::uint32_t row) {
+        return std::span(loaded_.message).last((std::size_t{row} + 1) * width_).first(width_);
+    }
+    void count(Cells cells) {
+        if (cells.own == cells.other) return;
+        ++loaded_.differing_cells;
+        if (cells.other == occupied_cell) ++loaded_.missing_obstacles;
+    }
+
     const MapSettings& map_;
     MapLoader loader_;
     WallTime now_;
@@ -51,8 +75,8 @@ class GridBuilder final : public PixelSink {
     LoadedMap loaded_;
     // Most pixels equal their neighbour, so the last conversion is cached.
     std::optional<Pixel> last_pixel_;
-    std::uint8_t cell_{0};
-    std::uint8_t other_cell_{0};
+    Cells last_cells_;
+    std::vector<Cells> palette_;
 };
 
 // The greys of Nav2's map_saver.
@@ -72,14 +96,19 @@ Result<Buffer> image_of(const wire::OccupancyGrid& grid, MapMode mode) {
     const std::string header =
         has_alpha ? "" : fmt::format("P5\n{} {}\n255\n", grid.width, grid.height);
     Buffer image(header.begin(), header.end());
-    image.reserve(header.size() + grid.cells.size() * (has_alpha ? 4 : 1));
+    const std::size_t pixel_size = has_alpha ? 4 : 1;
+    image.resize(header.size() + grid.cells.size() * pixel_size);
+    std::array<std::array<std::uint8_t, 4>, UINT8_MAX + 1> pixels{};  // by cell
+    for (std::size_t cell = 0; cell < pixels.size(); ++cell) {
+        pixels.at(cell).fill(grey_of(static_cast<std::uint8_t>(cell), mode));
+        pixels.at(cell).back() = cell <= occupied_cell ? UINT8_MAX : 0;
+    }
+    auto out = image.begin() + std::ssize(header);
     for (std::size_t end = grid.cells.size(); end > 0; end -= grid.width) {
         for (const std::uint8_t cell : grid.cells.subspan(end - grid.width, grid.width)) {
-            const std::uint8_t grey = grey_of(cell, mode);
-            image.push_back(grey);
-            if (!has_alpha) continue;
-            image.insert(image.end(), 2, grey);
-            image.push_back(cell <= occupied_cell ? UINT8_MAX : 0);
+            const auto& pixel = pixels.at(cell);
+            out =
+                has_alpha ? std::ranges::copy(pixel, out).out : std::copy_n(pixel.begin(), 1, out);
         }
     }
     if (has_alpha) return encode_png({grid.width, grid.height}, image);

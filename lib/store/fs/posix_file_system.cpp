@@ -25,8 +25,8 @@
 namespace durability::store {
 namespace {
 
-// The system takes at most about 2 GiB in one call; a round number below that.
-constexpr std::size_t max_transfer = 1U << 30U;
+// For one system call, so that the meter moves within a second even on a slow card.
+constexpr std::size_t max_transfer = 8U << 20U;
 
 Errc code_of(int reason) {
     switch (reason) {
@@ -48,7 +48,8 @@ tl::unexpected<Error> failed(std::string_view action, const std::string& path, i
 
 class PosixFile final : public File {
   public:
-    PosixFile(UniqueFd fd, std::string path) : fd_(std::move(fd)), path_(std::move(path)) {}
+    PosixFile(UniqueFd fd, std::string path, PosixFileSystem::Meter meter)
+        : fd_(std::move(fd)), path_(std::move(path)), meter_(std::move(meter)) {}
 
     Result<std::size_t> read(std::uint64_t offset, std::span<std::uint8_t> out) override {
         std::size_t done = 0;
@@ -59,7 +60,7 @@ class PosixFile final : public File {
             if (got < 0 && errno == EINTR) continue;
             if (got < 0) return failed("read", path_, errno);
             if (got == 0) break;
-            done += static_cast<std::size_t>(got);
+            done += count(static_cast<std::size_t>(got));
         }
         return done;
     }
@@ -73,7 +74,7 @@ class PosixFile final : public File {
             if (put < 0 && errno == EINTR) continue;
             if (put < 0) return failed("write", path_, errno);
             if (put == 0) return failed("write", path_, ENOSPC);
-            done += static_cast<std::size_t>(put);
+            done += count(static_cast<std::size_t>(put));
         }
         return {};
     }
@@ -86,6 +87,7 @@ class PosixFile final : public File {
     }
 
     Status sync() override {
+        if (auto written = write_back(); !written) return written;
         // Not repeated on EINTR or anything else: see File::sync.
         if (::fdatasync(fd_.get()) != 0) return failed("sync", path_, errno);
         return {};
@@ -115,8 +117,34 @@ class PosixFile final : public File {
     }
 
   private:
+    std::size_t count(std::size_t bytes) const {
+        if (meter_) meter_->fetch_add(bytes, std::memory_order_relaxed);
+        return bytes;
+    }
+
+    // One fdatasync of a large new part would show no progress for as long as the disk takes.
+    Status write_back() {
+        if (!meter_) return {};
+        const auto end = size();
+        if (!end) return tl::unexpected(end.error());
+        constexpr auto step = static_cast<off_t>(max_transfer);
+        constexpr unsigned waits = SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER;
+        const auto last = static_cast<off_t>(*end) - step;
+        for (off_t at = synced_size_.exchange(static_cast<off_t>(*end)); at < last; at += step) {
+            // The next step keeps the disk busy. A wait takes the error that fdatasync would
+            // report.
+            std::ignore = ::sync_file_range(fd_.get(), at, 2 * step, SYNC_FILE_RANGE_WRITE);
+            if (::sync_file_range(fd_.get(), at, step, SYNC_FILE_RANGE_WAIT_BEFORE | waits) != 0)
+                return failed("sync", path_, errno);
+            count(max_transfer);
+        }
+        return {};
+    }
+
     UniqueFd fd_;
     std::string path_;
+    PosixFileSystem::Meter meter_;  // may be null
+    std::atomic<off_t> synced_size_{0};
 };
 
 // Trouble with the disk is no answer: then the path is taken for what it was.
@@ -218,7 +246,8 @@ Result<std::shared_ptr<File>> PosixFileSystem::open(const std::string& path, Ope
     }
     auto fd = open_regular(path, flags, 0640);
     if (!fd) return tl::unexpected(std::move(fd.error()));
-    return std::shared_ptr<File>(std::make_shared<PosixFile>(std::move(*fd), path));
+    return std::make_shared<PosixFile>(
+        std::move(*fd), path, path.starts_with(metered_folder_) ? meter_ : nullptr);
 }
 
 Result<std::vector<DirectoryEntry>> PosixFileSystem::list(const std::string& directory) {

@@ -3,10 +3,20 @@
 
 #include "store/fs/file_system.hpp"
 
+#include <atomic>
+#include <utility>
+
 namespace durability::store {
 
 class PosixFileSystem final : public FileSystem {
   public:
+    // Counts the bytes that are read from, written to or synced in the files under one folder.
+    using Meter = std::shared_ptr<std::atomic<std::uint64_t>>;
+
+    PosixFileSystem() = default;
+    PosixFileSystem(std::string folder, Meter meter)
+        : metered_folder_(std::move(folder)), meter_(std::move(meter)) {}
+
     Result<std::shared_ptr<File>> open(const std::string& path, OpenMode mode) override;
     Result<std::vector<DirectoryEntry>> list(const std::string& directory) override;
     Status make_directory(const std::string& path) override;
@@ -17,6 +27,10 @@ class PosixFileSystem final : public FileSystem {
     Result<std::uint64_t> free_bytes(const std::string& path) override;
     Result<std::unique_ptr<Lease>> lock(const std::string& path) override;
     void for_each(std::size_t count, const std::function<void(std::size_t)>& work) override;
+
+  private:
+    std::string metered_folder_;
+    Meter meter_;
 };
 
 }  // namespace durability::store

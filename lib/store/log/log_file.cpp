@@ -132,11 +132,11 @@ Buffer& LogFile::batch() {
 
 bool LogFile::add_commit_frame() {
     // A commit frame by itself needs no other to vouch for it.
-    const std::uint64_t durable = safety_ == Safety::none ? std::min(safe_, synced_) : safe_;
-    if (failed_ || patch || !batch_.empty() || durable <= covered_ + commit_frame_size)
+    const std::uint64_t vouched = safety_ == Safety::none ? durable() : safe_;
+    if (failed_ || patch || !batch_.empty() || vouched <= covered_ + commit_frame_size)
         return false;
-    encode_commit({size_, durable}, batch_);
-    covered_ = durable;
+    encode_commit({size_, vouched}, batch_);
+    covered_ = vouched;
     return true;
 }
 

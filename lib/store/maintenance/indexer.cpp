@@ -44,7 +44,8 @@ void Indexer::on_close() {
 
 // An index has the keys of its samples, so it must not outlast a purge.
 void Indexer::review(bool checks) {
-    if (options_.index_floor == 0 || work_due()) return;
+    if (options_.index_floor == 0) return;
+    const bool is_busy = work_due();
     std::set<std::string> needed;
     for (LogId id = 0; id < segments_.end_of_ids(); ++id) {
         Segment* const segment = segments_.find(id);
@@ -52,14 +53,14 @@ void Indexer::review(bool checks) {
         IndexExtent& index = segment->index;
         const bool is_small = segment->file.size() < options_.index_floor;
         if (is_small && index.file_size == 0 && !segment->is_unchecked) continue;
-        if (const IndexSubject subject = subject_of(*segment);
-            index.subject != subject || !is_indexable(*segment))
-            index = {subject};
+        const IndexSubject subject = subject_of(*segment);
+        if (index.subject != subject && is_busy && queue_.front().id == id) pass_.reset();
+        if (index.subject != subject || !is_indexable(*segment)) index = {subject};
         if (index.file_size > 0) needed.insert(name_of(*segment));
         const bool has_grown = is_indexable(*segment) && segment->live_frames > 0 &&
                                !segment->is_index_refused &&
                                segment->file.durable() >= index.end + options_.index_floor;
-        if (segment->is_unchecked ? checks && !segment->is_damaged() : has_grown)
+        if (!is_busy && (segment->is_unchecked ? checks && !segment->is_damaged() : has_grown))
             queue_.push_back({id, segment->serial});
     }
     for (const DirectoryEntry& entry :

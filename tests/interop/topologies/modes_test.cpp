@@ -15,7 +15,8 @@ namespace {
 const Words large_data{"--transport", "large_data"};
 const Words easy_mode{"--transport", "easy_mode"};
 
-// Two nodes of Fast DDS at times fail to connect to each other by TCP, also without a daemon.
+// Two nodes of Fast DDS at times fail to connect to each other by TCP, also without a daemon. A
+// node of 2.9 can deadlock in the attempt, and then matches nobody.
 bool nodes_surely_meet(const Words& mode) {
     return std::ranges::find(mode, "--transport") == mode.end();
 }
@@ -51,9 +52,10 @@ void check_once_through_kills(World& world, const Words& mode) {
         await_log(world, "event=DiscoveryServerFound");
         std::this_thread::sleep_for(3s);
     }
-    expect_exactly(*subscribe(world, mode), 20);
+    if (nodes_surely_meet(mode)) expect_exactly(*subscribe(world, mode), 20);
     REQUIRE(await_served(world, "map", 1));
     expect_exactly(*present, 20);
+    if (!nodes_surely_meet(mode)) expect_exactly(*subscribe(world, mode), 20);
 
     // This publisher outlives the daemon, and the next run has to find it again.
     const Peer survivor = publish(world, mode, 5, 21);

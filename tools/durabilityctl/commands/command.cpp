@@ -7,6 +7,7 @@
 #include "base/advice.hpp"
 #include "base/text.hpp"
 #include "durability/event.hpp"
+#include "model/ros_names.hpp"
 
 #include <boost/program_options.hpp>
 #include <fmt/format.h>
@@ -196,7 +197,7 @@ constexpr std::array all_commands{
             "Make version N current, or else the last one.",
             1,
             2,
-            "socket state-dir domain dry-run",
+            "socket state-dir domain dry-run progress",
             run_rollback},
     Command{"Version",
             "pin",
@@ -204,7 +205,7 @@ constexpr std::array all_commands{
             "Protect version N, or the current state, from deletion.",
             1,
             2,
-            "socket state-dir json domain",
+            "socket state-dir json domain progress",
             run_pin},
     Command{"Version",
             "unpin",
@@ -292,7 +293,7 @@ constexpr std::array all_commands{
             "Delete samples: all, or by writer, instance or type.",
             1,
             1,
-            "socket state-dir json domain writer instance old-types pinned dry-run yes",
+            "socket state-dir json domain writer instance old-types pinned dry-run yes progress",
             run_purge},
     Command{"Maintenance",
             "compact",

@@ -2,6 +2,8 @@
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/sources/source.hpp"
 
+#include "model/ros_names.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -14,10 +14,8 @@
 namespace durability::ctl {
 
 Outcome run_history(const Arguments& arguments) {
-    const std::string& topic = arguments.words.front();
-    const auto sources = find_topic(arguments, topic);
+    const auto sources = find_typed_topic(arguments);
     if (!sources) return tl::unexpected(sources.error());
-    if (sources->domains.empty()) return no_such_topic(arguments);
     Histories all;
     for (const TopicSource& domain : sources->domains)
         add_map_extents(*domain.source, all.domains.emplace_back(domain.history));

@@ -15,6 +15,7 @@
 #include "base/replace_file.hpp"
 #include "base/text.hpp"
 #include "model/group.hpp"
+#include "model/ros_names.hpp"
 
 #include <fmt/format.h>
 

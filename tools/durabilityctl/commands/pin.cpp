@@ -6,6 +6,7 @@
 #include "durabilityctl/sources/topic_sources.hpp"
 #include "durabilityctl/views/history_view.hpp"
 #include "durabilityctl/views/overview.hpp"
+#include "durabilityctl/views/progress.hpp"
 
 #include "base/act_as_owner.hpp"
 #include "control/protocol.hpp"
@@ -37,6 +38,16 @@ Result<Histories> pin_at_rest(const Arguments& arguments,
     return Histories{{*std::move(after)}};
 }
 
+Result<Histories> pin_by_daemon(const Arguments& arguments,
+                                const TopicHistory& history,
+                                std::uint64_t number,
+                                bool is_pinned) {
+    ProgressLine progress(arguments.command, arguments.progress);
+    control::DaemonAddress daemon{socket_path(arguments), history.domain};
+    daemon.on_progress = std::bind_front(&ProgressLine::add_bytes, &progress);
+    return control::set_pinned(daemon, history.topic, number, is_pinned);
+}
+
 Outcome change_pin(const Arguments& arguments, bool is_pinned) {
     const auto number = arguments.words.size() > 1 ? parse_version_number(arguments.words[1])
                                                    : Result<std::uint64_t>(0U);
@@ -49,11 +60,9 @@ Outcome change_pin(const Arguments& arguments, bool is_pinned) {
             return tl::unexpected(version.error());
     }
     const std::string name = people_name(history.topic);
-    const auto after =
-        arguments.state_dir.empty()
-            ? control::set_pinned(
-                  {socket_path(arguments), history.domain}, history.topic, *number, is_pinned)
-            : pin_at_rest(arguments, history, *number, is_pinned);
+    const auto after = arguments.state_dir.empty()
+                           ? pin_by_daemon(arguments, history, *number, is_pinned)
+                           : pin_at_rest(arguments, history, *number, is_pinned);
     if (!after)
         return fail(after.error().code,
                     fmt::format("{} {}: {}", arguments.command, name, after.error().text()));

@@ -7,6 +7,7 @@
 #include "durabilityctl/transfer/private_daemon.hpp"
 #include "durabilityctl/views/history_view.hpp"
 #include "durabilityctl/views/overview.hpp"
+#include "durabilityctl/views/progress.hpp"
 
 #include "base/quoting.hpp"
 #include "base/text.hpp"
@@ -58,17 +59,24 @@ std::string undo_text(const Arguments& arguments,
         "To undo this: {} {}\n", command_for("rollback" + options, before.topic), saved->number);
 }
 
+control::DaemonAddress watched(control::DaemonAddress daemon, ProgressLine& progress) {
+    daemon.on_progress = std::bind_front(&ProgressLine::add_bytes, &progress);
+    return daemon;
+}
+
 Outcome roll_back(const Arguments& arguments,
                   const control::DaemonAddress& daemon,
                   const TopicHistory& history,
                   const TopicVersion& version,
-                  ContentSource& content) {
+                  ContentSource& content,
+                  ProgressLine& progress) {
     const std::string name = people_name(history.topic);
     const PutOptions options{PutMode::exact,
                              fmt::format("rollback to version {}", version.number),
                              arguments.dry_run,
                              is_caller_confined()};
-    const auto outcome = control::put(daemon, content, options);
+    const auto outcome = control::put(watched(daemon, progress), content, options);
+    progress.clear();
     if (!outcome) return tl::unexpected(outcome.error());
     if (outcome->kind == PutOutcome::Kind::kept_local) {
         const std::string nodes =
@@ -96,8 +104,13 @@ Outcome run_rollback(const Arguments& arguments) {
     if (!found) return tl::unexpected(found.error());
     const TopicHistory& history = found->history;
     const auto version = chosen_version(arguments, history);
-    const auto content = version ? found->source->content(history.topic, version->number)
-                                 : tl::unexpected(version.error());
+    if (!version) return tl::unexpected(version.error());
+    ProgressLine progress(arguments.command, arguments.progress);
+    const bool is_at_rest = !arguments.state_dir.empty();
+    const control::DaemonAddress running{is_at_rest ? "" : socket_path(arguments), history.domain};
+    const auto content =
+        is_at_rest ? found->source->content(history.topic, version->number)
+                   : control::get(watched(running, progress), history.topic, version->number);
     if (!content) return tl::unexpected(content.error());
     const TopicDescription& description = (*content)->description();
     if (description.groups.empty()) {
@@ -105,15 +118,14 @@ Outcome run_rollback(const Arguments& arguments) {
         return sample ? fail(Errc::corrupt, "the version is empty")
                       : tl::unexpected(sample.error());
     }
-    if (arguments.state_dir.empty())
-        return roll_back(
-            arguments, {socket_path(arguments), history.domain}, history, *version, **content);
+    if (!is_at_rest) return roll_back(arguments, running, history, *version, **content, progress);
 
     PrivateDaemonOptions options{history.domain, {&description, 1}, arguments.state_dir};
     options.is_offline = true;
     const auto daemon = PrivateDaemon::start(options);
     if (!daemon) return tl::unexpected(daemon.error());
-    auto outcome = roll_back(arguments, (*daemon)->address(), history, *version, **content);
+    auto outcome =
+        roll_back(arguments, (*daemon)->address(), history, *version, **content, progress);
     if (auto stopped = (*daemon)->stop(); !stopped) return tl::unexpected(stopped.error());
     return outcome;
 }

@@ -8,6 +8,7 @@
 #include "base/text.hpp"
 #include "control/client.hpp"
 #include "control/transfer_client.hpp"
+#include "model/ros_names.hpp"
 
 #include <fmt/format.h>
 
@@ -39,7 +40,7 @@ Result<Prospect> ask_availability(const control::DaemonAddress& daemon,
                                   const std::string& typed,
                                   bool is_confined) {
     auto reply = control::ask<ServiceStatus>(
-        daemon.socket_path, control::Request{control::Command::topics}, daemon.timeout);
+        daemon.socket_path, {.command = control::Command::topics, .topic = typed}, daemon.timeout);
     if (!reply) return tl::unexpected(reply.error());
     std::vector<DomainStatus>& domains = reply->data.domains;
     if (const auto wanted = daemon.domain) {

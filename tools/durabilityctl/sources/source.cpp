@@ -1,11 +1,13 @@
 #include "durabilityctl/sources/source.hpp"
 
 #include "durabilityctl/formats/output.hpp"
+#include "durabilityctl/views/progress.hpp"
 #include "state/store_at_rest.hpp"
 
 #include "base/advice.hpp"
 #include "config/installed_sources.hpp"
 #include "config/loader.hpp"
+#include "control/topic_rows.hpp"
 #include "durability/version.hpp"
 #include "model/ros_names.hpp"
 #include "store/fs/posix_file_system.hpp"
@@ -95,25 +97,12 @@ void filter(const Arguments& arguments, control::Command command, control::Statu
         std::erase_if(
             domains, [&](const DomainStatus& domain) { return domain.domain != arguments.domain; });
     }
-    if (!arguments.words.empty()) {
-        const std::string topic = meant_topic(domains, arguments.words.front());
-        const auto other = [&](const auto& row) { return row.topic != topic; };
-        for (DomainStatus& domain : domains) {
-            std::erase_if(domain.topics, other);
-            std::erase_if(domain.not_kept, other);
-            std::erase_if(domain.writers, other);
-            std::erase_if(domain.readers, other);
-        }
-    }
+    if (!arguments.words.empty())
+        control::keep_rows_of({meant_topic(domains, arguments.words.front())}, reply.data);
     reply.json = control::encode_data(command, reply.data);
 }
 
 }  // namespace
-
-std::vector<std::string> possible_topics(const std::string& typed) {
-    // Every name below rt/ is shown as a ROS 2 topic, also one that ROS 2 would reject.
-    return {typed, dds_topic_of_ros(typed.starts_with('/') ? typed : "/" + typed)};
-}
 
 std::string socket_path(const Arguments& arguments) {
     if (!arguments.socket.empty()) return arguments.socket;
@@ -128,7 +117,11 @@ Result<std::string> exchange_with_advice(const Arguments& arguments,
                                          const control::Request& request) {
     // Longer than the daemon takes to say that its disk does not answer.
     constexpr auto patience = std::chrono::seconds{40};
-    auto line = control::exchange(socket_path(arguments), request, patience);
+    ProgressLine progress(arguments.command, arguments.progress);
+    auto line = control::exchange(socket_path(arguments),
+                                  request,
+                                  patience,
+                                  std::bind_front(&ProgressLine::add_bytes, &progress));
     if (!line) return with_advice(arguments, line.error());
     return line;
 }
@@ -136,8 +129,11 @@ Result<std::string> exchange_with_advice(const Arguments& arguments,
 template <>
 Result<control::StatusReply> ask_daemon<ServiceStatus>(const Arguments& arguments,
                                                        const control::Request& request) {
+    control::Request narrowed = request;
+    if (!arguments.words.empty() && request.command != control::Command::limits)
+        narrowed.topic = arguments.words.front();
     auto reply = control::decode_reply<ServiceStatus>(request.command,
-                                                      exchange_with_advice(arguments, request));
+                                                      exchange_with_advice(arguments, narrowed));
     if (!reply || reply->data.domains.empty()) return reply;
     const auto known = domains_in(reply->data.domains);
     filter(arguments, request.command, *reply);

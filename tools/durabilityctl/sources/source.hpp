@@ -12,10 +12,6 @@
 
 namespace durability::ctl {
 
-// What may be meant by a name that somebody typed, the likeliest first: "/map" and "map" are also
-// "rt/map".
-[[nodiscard]] std::vector<std::string> possible_topics(const std::string& typed);
-
 // The control socket to ask: --socket, else that of the default configuration.
 [[nodiscard]] std::string socket_path(const Arguments& arguments);
 

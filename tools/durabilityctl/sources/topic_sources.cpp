@@ -84,6 +84,24 @@ Result<std::uint32_t> only_domain_of(const TopicSources& sources) {
     return only_domain(domains);
 }
 
+tl::unexpected<Error> no_such_topic(const Arguments& arguments) {
+    const std::string& typed = arguments.words.front();
+    std::vector<std::string> names;
+    if (const auto source = open_domain(arguments)) {
+        const auto topics = (*source)->topics().value_or(std::vector<state::TopicSummary>{});
+        for (const state::TopicSummary& topic : topics)
+            names.push_back(ros_topic_of_dds(topic.topic).value_or(topic.topic));
+    }
+    const std::vector<std::string_view> known(names.begin(), names.end());
+    const auto near = closest_match(typed, known);
+    return fail(Errc::not_found,
+                fmt::format("{} {}: no such topic is stored; {}",
+                            arguments.command,
+                            quote_if_needed(typed),
+                            near ? fmt::format("did you mean {}?", quote_if_needed(*near))
+                                 : format_advice("'{ctl} topics' lists them")));
+}
+
 }  // namespace
 
 Result<std::unique_ptr<state::StateSource>> open_domain(const Arguments& arguments) {
@@ -115,35 +133,19 @@ Result<TopicSources> find_topic(const Arguments& arguments,
     return with_advice(arguments, histories.error());
 }
 
-Result<TopicSource> find_topic_in_one_domain(const Arguments& arguments) {
-    const std::string& typed = arguments.words.front();
-    for (const std::string& topic : possible_topics(typed)) {
+Result<TopicSources> find_typed_topic(const Arguments& arguments) {
+    for (const std::string& topic : possible_topics(arguments.words.front())) {
         auto found = find_topic(arguments, topic);
-        if (!found) return tl::unexpected(found.error());
-        if (found->domains.empty()) continue;
-        if (const auto domain = only_domain_of(*found); !domain)
-            return tl::unexpected(domain.error());
-        return std::move(found->domains.front());
+        if (!found || !found->domains.empty()) return found;
     }
     return no_such_topic(arguments);
 }
 
-tl::unexpected<Error> no_such_topic(const Arguments& arguments) {
-    const std::string& typed = arguments.words.front();
-    std::vector<std::string> names;
-    if (const auto source = open_domain(arguments)) {
-        const auto topics = (*source)->topics().value_or(std::vector<state::TopicSummary>{});
-        for (const state::TopicSummary& topic : topics)
-            names.push_back(ros_topic_of_dds(topic.topic).value_or(topic.topic));
-    }
-    const std::vector<std::string_view> known(names.begin(), names.end());
-    const auto near = closest_match(typed, known);
-    return fail(Errc::not_found,
-                fmt::format("{} {}: no such topic is stored; {}",
-                            arguments.command,
-                            quote_if_needed(typed),
-                            near ? fmt::format("did you mean {}?", quote_if_needed(*near))
-                                 : format_advice("'{ctl} topics' lists them")));
+Result<TopicSource> find_topic_in_one_domain(const Arguments& arguments) {
+    auto found = find_typed_topic(arguments);
+    if (!found) return tl::unexpected(found.error());
+    if (const auto domain = only_domain_of(*found); !domain) return tl::unexpected(domain.error());
+    return std::move(found->domains.front());
 }
 
 Result<TopicVersion> find_version(const TopicHistory& history, std::uint64_t number) {

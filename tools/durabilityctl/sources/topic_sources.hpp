@@ -59,7 +59,7 @@ enum class WithoutDaemon : std::uint8_t {
 // "sudo durabilityctl history /map", for any DDS name.
 [[nodiscard]] std::string command_for(std::string_view command, const std::string& topic);
 
-// not_found for the command's topic, with a stored one of a similar name.
-[[nodiscard]] tl::unexpected<Error> no_such_topic(const Arguments& arguments);
+// The command's topic, by its DDS or ROS 2 name. Error: not_found, which suggests a similar name.
+[[nodiscard]] Result<TopicSources> find_typed_topic(const Arguments& arguments);
 
 }  // namespace durability::ctl

@@ -237,7 +237,13 @@ Status ImportPlan::put(const control::DaemonAddress& daemon, const Report& repor
         const auto content = recording_->content(topics_[i].topic, 0);
         if (!content) return state::in_file(path_, content.error());
         WatchedContent watched(**content, people_name(topics_[i].topic), progress);
-        auto outcome = control::put(daemon, watched, options_);
+        // The share of the content stands still once the daemon has all of the topic.
+        control::DaemonAddress storing = daemon;
+        storing.on_progress =
+            [&, end = progress.done + topics_[i].payload_bytes](std::uint64_t bytes) {
+                if (progress.done >= end) progress.line.add_bytes(bytes);
+            };
+        auto outcome = control::put(storing, watched, options_);
         progress.line.clear();
         if (!outcome) {
             print_error(fmt::format("{} stopped at {}, after {} of {}",

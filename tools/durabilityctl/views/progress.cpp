@@ -33,7 +33,10 @@ std::string shortened(std::string_view text, std::size_t width) {
 }
 
 ProgressLine::ProgressLine(std::string what, bool always)
-    : what_(std::move(what)), terminal_(::isatty(STDERR_FILENO) == 1), always_(always) {}
+    : what_(std::move(what)),
+      terminal_(::isatty(STDERR_FILENO) == 1),
+      always_(always),
+      begun_(system_now().mono) {}
 
 bool ProgressLine::is_due() {
     if (!terminal_ && !always_) return false;
@@ -56,6 +59,11 @@ void ProgressLine::show_bytes(std::uint64_t done, std::uint64_t total, std::stri
     if (!file.empty() && used < line_width)
         text += ", " + shortened(printable(file, 4'096), terminal_ ? line_width - used : 4'096);
     show(text);
+}
+
+void ProgressLine::add_bytes(std::uint64_t bytes) {
+    moved_ += bytes;
+    if (system_now().mono >= after(begun_, elsewhere)) show(rounded_size(moved_) + " moved");
 }
 
 void ProgressLine::show(std::string_view text) {

@@ -20,6 +20,8 @@ class ProgressLine {
 
     // "verify: 1.0 MiB of 3.0 MiB, 33%, FILE"
     void show_bytes(std::uint64_t done, std::uint64_t total, std::string_view file);
+    // For work of unknown size, from its second second on: "pin: 3.0 MiB moved"
+    void add_bytes(std::uint64_t bytes);
     void show(std::string_view text);
     void clear();
 
@@ -31,6 +33,8 @@ class ProgressLine {
     bool always_;
     bool dirty_{false};
     MonoTime next_{};
+    MonoTime begun_;
+    std::uint64_t moved_{0};
 };
 
 // The end of a text that is too long is what tells files apart.

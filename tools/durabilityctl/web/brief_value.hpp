@@ -15,7 +15,11 @@ namespace durability::ctl {
 
 class BriefValue final : public types::ValueSink {
   public:
-    explicit BriefValue(Write write) : yaml_(std::move(write)) {}
+    // Appends to `text`, until that has `longest` bytes or some more.
+    BriefValue(std::string& text, std::size_t longest)
+        : text_(text), longest_(longest), yaml_([this](std::string_view more) {
+              if (!is_full()) text_ += more;
+          }) {}
 
     void begin_members() override { begin(false); }
     void member(std::string_view name) override;
@@ -24,6 +28,7 @@ class BriefValue final : public types::ValueSink {
     void end_elements() override;
     void scalar(const types::Scalar& value) override;
     bool skips_numbers(std::size_t count) override;
+    [[nodiscard]] bool is_full() const override { return text_.size() >= longest_; }
 
   private:
     // A list or structure in which only numbers were seen so far.
@@ -36,6 +41,8 @@ class BriefValue final : public types::ValueSink {
     void break_line();
     [[nodiscard]] std::string take_line();
 
+    std::string& text_;
+    std::size_t longest_;
     YamlValue yaml_;
     std::optional<Line> line_;
     bool has_begun_{false};

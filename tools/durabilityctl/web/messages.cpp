@@ -101,11 +101,9 @@ class MessagesView {
         json["received_ms"] = time_json(one.sample.received);
         json["size"] = rounded_size(one.sample.payload.size());
         std::string text;
-        BriefValue value([&text](std::string_view more) {
-            if (text.size() < longest_message) text += more;
-        });
+        BriefValue value(text, longest_message);
         json["problem"] = reader.read(one.sample.payload, 0, value);
-        if (text.size() >= longest_message) text += "...\n";
+        if (value.is_full()) text += "...\n";
         json["text"] = valid_utf8(text);
         if (const GridPicture picture = current_.add(one); !picture.cells.empty())
             json["grid"] = grid_json(picture);

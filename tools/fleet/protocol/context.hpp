@@ -86,6 +86,9 @@ class Backoff {
     explicit Backoff(Duration longest) : longest_(longest) {}
 
     [[nodiscard]] MonoTime due(const std::string& topic) const;
+    [[nodiscard]] bool has_failed(const std::string& topic) const {
+        return topics_.contains(topic);
+    }
     // Returns the number of failures in a row.
     unsigned fail(const std::string& topic, MonoTime now);
     void reset(const std::string& topic) { topics_.erase(topic); }

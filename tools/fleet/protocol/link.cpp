@@ -76,7 +76,7 @@ Due Link::Incarnation::step(MonoTime now) {
     then([&] { return site.step(now); });
     if (is_feed_new) report_missed_names(context, site.head());
     then([&] { return receiver.step(now); });
-    then([&] { return upkeep.step(sender.upload(), now); });
+    then([&] { return upkeep.step(std::bind_front(&Sender::is_uploading, &sender), now); });
     // Pins get the rate after current states on the way down. On the way up they get it first,
     // because a topic that changes all the time would leave them none.
     then([&] { return pins.step(pin_sender.upload(), now); });

@@ -131,29 +131,35 @@ void Ownership::leave_notice(const Head& refusing, MonoTime now) {
         notice_due_ = now + heartbeat;
 }
 
-Result<bool> Ownership::claim(const Entry& place, bool needs_space, MonoTime now) {
+Result<bool> Ownership::claim(std::span<const Entry> places, bool needs_space, MonoTime now) {
     Head next = head_;
-    const auto dropped = drop_versions_for_space(next, needs_space ? place.size : 0);
-    next.spent.push_back(place);
+    std::uint64_t size = 0;
+    for (const Entry& place : places)
+        size += place.size;
+    const auto dropped = drop_versions_for_space(next, needs_space ? size : 0);
+    next.spent.insert(next.spent.end(), places.begin(), places.end());
     auto written = write(std::move(next), false, now);
     if (written && *written)
         report_dropped(dropped, "the stream is full; see --max-bytes of 'durability-fleet setup'");
     return written;
 }
 
-Result<bool> Ownership::commit(const std::string& topic,
-                               const Entry* entry,
-                               bool keeps_version,
+Result<bool> Ownership::commit(std::span<const StateChange> changes,
                                std::uint64_t unsent_seconds,
                                MonoTime now) {
     Head next = head_;
     next.unsent_seconds = unsent_seconds;
-    std::vector<Entry> replaced;
-    move_entry(next.topics, keeps_version ? replaced : next.spent, topic);
-    if (!replaced.empty()) end_state(replaced.front(), entry);
     const std::size_t depth = context_.policy.name == site_name ? site_versions : robot_versions;
-    const auto dropped = replaced.empty() ? replaced : add_version(next, replaced.front(), depth);
-    if (entry != nullptr) {
+    std::vector<Entry> dropped;
+    for (const auto& [topic, entry, keeps_version] : changes) {
+        std::vector<Entry> replaced;
+        move_entry(next.topics, keeps_version ? replaced : next.spent, topic);
+        if (!replaced.empty()) {
+            end_state(replaced.front(), entry);
+            std::ranges::move(add_version(next, replaced.front(), depth),
+                              std::back_inserter(dropped));
+        }
+        if (entry == nullptr) continue;
         erase_place(next.spent, *entry);
         next.topics.push_back(*entry);
     }

@@ -21,6 +21,12 @@ enum class Authorship : std::uint8_t {
 };
 [[nodiscard]] Authorship judge_head(const Head& head, const Ledger& ledger);
 
+struct StateChange {
+    std::string topic;
+    const Entry* entry{nullptr};  // null: a delete
+    bool keeps_version{false};    // of the old state
+};
+
 class Ownership {
   public:
     explicit Ownership(Context& context) : context_(context) {}
@@ -37,13 +43,11 @@ class Ownership {
     [[nodiscard]] const Head& head() const { return head_; }
 
     // Each writes the head with one change. False: the server refused, and nothing has changed.
-    // With `needs_space`, the oldest versions make way for the place.
-    Result<bool> claim(const Entry& place, bool needs_space, MonoTime now);
-    // Replaces or, with null, deletes the topic's state. The old one becomes spent or a version.
+    // With `needs_space`, the oldest versions make way for the places.
+    Result<bool> claim(std::span<const Entry> places, bool needs_space, MonoTime now);
+    // Replaces or deletes the topics' states. The old ones become spent or versions.
     // `unsent_seconds` is the head's afterwards.
-    Result<bool> commit(const std::string& topic,
-                        const Entry* entry,
-                        bool keeps_version,
+    Result<bool> commit(std::span<const StateChange> changes,
                         std::uint64_t unsent_seconds,
                         MonoTime now);
     // Keeps the version numbers up to `last` for pins.

@@ -9,34 +9,56 @@
 #include <algorithm>
 
 namespace durability::fleet {
+namespace {
+
+std::size_t next_size(const std::optional<Upload>& upload) {
+    return upload ? upload->next_size() : 0;
+}
+
+const Entry* entry_of(const std::optional<Upload>& upload) {
+    return upload ? &upload->entry() : nullptr;
+}
+
+}  // namespace
 
 Due Sender::step(MonoTime now) {
-    if (ownership_.is_displaced()) upload_.reset();
+    if (ownership_.is_displaced()) batch_.clear();
     if (!ownership_.is_owner()) return never;
-    // A head that was read anew may lack the claim, or have the commit already.
-    const std::vector<Entry>& spent = ownership_.head().spent;
-    const auto is_claim = [this](const Entry& place) { return place.has_place_of(*upload()); };
-    if (upload_ && std::ranges::none_of(spent, is_claim)) upload_.reset();
+    // A head that was read anew may lack a claim, or have the commit already.
+    std::erase_if(batch_, [&spent = ownership_.head().spent](const Outgoing& state) {
+        return std::ranges::none_of(spent, [&](const Entry& place) {
+            return state.upload && place.has_place_of(state.upload->entry());
+        });
+    });
 
     Status status;
-    if (upload_) {
-        if (upload_->next_size() > 0 && now < up_.ready()) return up_.ready();
-        status = advance(*upload_, now);
+    const auto unfinished = std::ranges::find_if(
+        batch_, [](const Outgoing& state) { return state.upload && !state.upload->is_whole(); });
+    if (unfinished != batch_.end()) {
+        if (next_size(unfinished->upload) > 0 && now < up_.ready()) return up_.ready();
+        status = advance(unfinished, now);
+    } else if (!batch_.empty()) {
+        status = commit(now);
     } else if (round_.empty()) {
         return plan_round(now);
     } else {
-        const std::string topic = std::move(round_.back());
-        round_.pop_back();
-        if (is_unsent(topic)) status = begin(topic, now);
+        status = begin_batch(now);
     }
     if (!status) return tl::unexpected(status.error());
     return now;
 }
 
-std::uint64_t Sender::unsent_seconds(MonoTime now, std::string_view except) const {
+bool Sender::is_uploading(const Entry& place) const {
+    return std::ranges::any_of(batch_, [&](const Outgoing& state) {
+        return state.upload && state.upload->entry().has_place_of(place);
+    });
+}
+
+std::uint64_t Sender::unsent_seconds(MonoTime now, std::span<const StateChange> committed) const {
     MonoTime oldest = now;
     for (const auto& [topic, change] : unsent_) {
-        if (topic != except) oldest = std::min(oldest, change.noticed);
+        if (std::ranges::count(committed, topic, &StateChange::topic) == 0)
+            oldest = std::min(oldest, change.noticed);
     }
     return static_cast<std::uint64_t>(
         std::chrono::floor<std::chrono::seconds>(now - oldest).count());
@@ -99,7 +121,48 @@ std::string Sender::objection(const std::string& topic, const Daemon::State& sta
     return context_.policy.objection(topic, state.is_protected, state.is_confined);
 }
 
-Status Sender::begin(const std::string& topic, MonoTime now) {
+// A batch takes no longer than one part. A topic that has failed goes alone, so that it holds up no
+// other, and so does one that may exceed the count of topics.
+bool Sender::fits_batch(const std::string& topic) const {
+    if (batch_.empty()) return true;
+    const FeedTopic* const local = context_.store.find(topic);
+    if (local == nullptr || local->revision.samples == 0 || !batch_.front().upload ||
+        backoff_.has_failed(topic) || backoff_.has_failed(batch_.front().topic) ||
+        ownership_.head().topics.size() + batch_.size() >= most_topics)
+        return false;
+    std::uint64_t size = local->payload_bytes;
+    for (const Outgoing& state : batch_)
+        size += state.upload ? state.upload->entry().size : 0;
+    return size <= part_size;
+}
+
+Status Sender::begin_batch(MonoTime now) {
+    while (!round_.empty() && fits_batch(round_.back())) {
+        const std::string topic = std::move(round_.back());
+        round_.pop_back();
+        if (!is_unsent(topic)) continue;
+        if (auto added = add_to_batch(topic, now); !added) return added;
+    }
+    if (batch_.empty()) return {};
+    if (!batch_.front().upload) return commit(now);
+    std::vector<Entry> places;
+    for (const Outgoing& state : batch_) {
+        if (state.upload) places.push_back(state.upload->entry());
+    }
+    const auto claimed = ownership_.claim(places, needs_space_, now);
+    if (!claimed) {
+        batch_.clear();
+        return tl::unexpected(claimed.error());
+    }
+    if (*claimed) {
+        needs_space_ = false;
+    } else {
+        give_up_batch(now);
+    }
+    return {};
+}
+
+Status Sender::add_to_batch(const std::string& topic, MonoTime now) {
     not_before_[topic] = after(now, context_.policy.every);
     auto state = context_.store.get(topic);
     if (!state) {
@@ -107,11 +170,17 @@ Status Sender::begin(const std::string& topic, MonoTime now) {
         return {};
     }
     if (!is_unsent(topic)) return {};
-    revision_ = state->file.empty() ? Revision{} : state->revision;
     const auto own = context_.ledger.own.find(topic);
-    succession_ = follow_writers(own == context_.ledger.own.end() ? Writers{} : own->second.writers,
-                                 state->writers);
-    if (state->file.empty()) return commit(topic, nullptr, now);
+    Outgoing outgoing{
+        topic,
+        state->file.empty() ? Revision{} : state->revision,
+        follow_writers(own == context_.ledger.own.end() ? Writers{} : own->second.writers,
+                       state->writers)};
+    if (state->file.empty()) {
+        // A delete needs no claim, and goes alone, at the latest in the next round.
+        if (batch_.empty()) batch_.push_back(std::move(outgoing));
+        return {};
+    }
     if (const std::string reason = objection(topic, *state); !reason.empty()) {
         context_.problems.raise("TopicNotSent", topic, reason);
         backoff_.fail(topic, now);
@@ -119,8 +188,12 @@ Status Sender::begin(const std::string& topic, MonoTime now) {
     }
     const std::string sha256 = sha256_hex(state->file);
     const Entry* current = find_entry(ownership_.head().topics, topic);
-    if (current != nullptr && current->sha256 == sha256 && !upkeep_.has_lost_part(*current))
-        return note_synced(topic, sha256);
+    if (current != nullptr && current->sha256 == sha256 && !upkeep_.has_lost_part(*current)) {
+        note_synced(outgoing, sha256);
+        Status saved = context_.save();
+        if (!saved) batch_.clear();
+        return saved;
+    }
     const auto slot = upkeep_.free_slot(topic, now);
     if (!slot) {
         note_failure(topic, {Errc::unavailable, 0, "too many uploads were interrupted"}, now);
@@ -128,88 +201,95 @@ Status Sender::begin(const std::string& topic, MonoTime now) {
     }
     Entry entry{topic, context_.ledger.incarnation, *slot, state->file.size(), sha256};
     entry.provenance = state->provenance;
-    entry.since = since_of(entry, now);
-    const auto claimed = ownership_.claim(entry, needs_space_, now);
-    if (!claimed) return tl::unexpected(claimed.error());
-    if (*claimed) {
-        needs_space_ = false;
-        upload_.emplace(context_.policy.name, std::move(entry), std::move(state->file));
-    } else {
-        backoff_.fail(topic, now);
-    }
+    entry.since = since_of(outgoing, entry, now);
+    outgoing.upload.emplace(context_.policy.name, std::move(entry), std::move(state->file));
+    batch_.push_back(std::move(outgoing));
     return {};
 }
 
-Status Sender::advance(Upload& upload, MonoTime now) {
-    const Entry entry = upload.entry();
-    if (upload.is_whole()) return commit(entry.topic, &entry, now);
-    up_.charge(upload.next_size(), now);
-    Status status = upload.step(context_.stream, context_.host, now);
+Status Sender::advance(std::vector<Outgoing>::iterator state, MonoTime now) {
+    up_.charge(next_size(state->upload), now);
+    Status status =
+        state->upload ? state->upload->step(context_.stream, context_.host, now) : Status{};
     if (status) return {};
     const Errc code = status.error().code;
     if (code != Errc::resource_limit && code != Errc::corrupt) return status;
     // A robot's version may be the only copy of its map, so only those of the site make way.
     needs_space_ = code == Errc::resource_limit && context_.policy.name == site_name;
-    note_failure(entry.topic, status.error(), now);
-    upload_.reset();
+    note_failure(state->topic, status.error(), now);
+    batch_.erase(state);
     return {};
 }
 
 // Whether the stream's state of the topic becomes a version. `successor` is null for a delete.
-bool Sender::keeps_version(const std::string& topic, const Entry* successor) const {
-    const Entry* old = find_entry(ownership_.head().topics, topic);
+bool Sender::keeps_version(const Outgoing& state, const Entry* successor) const {
+    const Entry* old = find_entry(ownership_.head().topics, state.topic);
     if (old == nullptr || upkeep_.has_lost_part(*old)) return false;
     if (successor != nullptr && successor->provenance.has_content_of(old->provenance)) return false;
     if (context_.policy.name == site_name) return true;
-    if (successor != nullptr) return succession_.is_takeover;
+    if (successor != nullptr) return state.succession.is_takeover;
     // A purge deletes only a state that this store has had.
-    const auto own = context_.ledger.own.find(topic);
+    const auto own = context_.ledger.own.find(state.topic);
     return own != context_.ledger.own.end() && own->second.phase == OwnTopic::Phase::superseded;
 }
 
-std::uint64_t Sender::since_of(const Entry& next, MonoTime now) const {
+std::uint64_t Sender::since_of(const Outgoing& state, const Entry& next, MonoTime now) const {
     const Entry* old = find_entry(ownership_.head().topics, next.topic);
-    if (old != nullptr && !keeps_version(next.topic, &next)) return old->since;
+    if (old != nullptr && !keeps_version(state, &next)) return old->since;
     const auto change = unsent_.find(next.topic);
     const auto after = change == unsent_.end() ? std::nullopt : change->second.after;
     return estimate_since(
         next.provenance.published, old, after ? std::optional(now - *after) : std::nullopt);
 }
 
-Status Sender::commit(const std::string& topic, const Entry* entry, MonoTime now) {
-    const auto committed = ownership_.commit(
-        topic, entry, keeps_version(topic, entry), unsent_seconds(now, topic), now);
+Status Sender::commit(MonoTime now) {
+    std::vector<StateChange> changes;
+    changes.reserve(batch_.size());
+    for (const Outgoing& state : batch_) {
+        const Entry* const entry = entry_of(state.upload);
+        changes.push_back({state.topic, entry, keeps_version(state, entry)});
+    }
+    const auto committed = ownership_.commit(changes, unsent_seconds(now, changes), now);
     if (!committed) return tl::unexpected(committed.error());
-    // After a conflict the head is read again, and the upload is committed if it is still claimed.
-    if (!*committed && !ownership_.is_owner()) return {};
-    upload_.reset();
     if (!*committed) {
-        backoff_.fail(topic, now);
+        // After a conflict the head is read again, and what is still claimed is committed.
+        if (ownership_.is_owner()) give_up_batch(now);
         return {};
     }
-    Status noted = note_synced(topic, entry == nullptr ? "" : entry->sha256);
-    LinkEvent event{"TopicDeleted", Severity::notice, {{"topic", shown_name(topic)}}};
-    if (entry != nullptr) {
-        event.name = "TopicSent";
-        event.severity = Severity::info;
-        event.fields.emplace_back("bytes", std::to_string(entry->size));
+    const std::vector<Outgoing> sent = std::exchange(batch_, {});
+    for (const Outgoing& state : sent)
+        note_synced(state, state.upload ? state.upload->entry().sha256 : "");
+    Status saved = context_.save();
+    for (const Outgoing& state : sent) {
+        LinkEvent event{"TopicDeleted", Severity::notice, {{"topic", shown_name(state.topic)}}};
+        if (state.upload) {
+            event.name = "TopicSent";
+            event.severity = Severity::info;
+            event.fields.emplace_back("bytes", std::to_string(state.upload->entry().size));
+        }
+        context_.host.report(event);
     }
-    context_.host.report(event);
-    return noted;
+    return saved;
 }
 
-Status Sender::note_synced(const std::string& topic, const std::string& sha256) {
-    backoff_.reset(topic);
-    unsent_.erase(topic);
-    context_.problems.clear("SendFailed", topic);
-    context_.problems.clear("TopicNotSent", topic);
+void Sender::give_up_batch(MonoTime now) {
+    for (const Outgoing& state : std::exchange(batch_, {}))
+        backoff_.fail(state.topic, now);
+}
+
+void Sender::note_synced(const Outgoing& state, const std::string& sha256) {
+    backoff_.reset(state.topic);
+    unsent_.erase(state.topic);
+    context_.problems.clear("SendFailed", state.topic);
+    context_.problems.clear("TopicNotSent", state.topic);
     auto& own = context_.ledger.own;
     // Deleted topics are remembered in case the stream returns to a backup, but not without bound.
     if (own.size() > 2 * most_topics)
         std::erase_if(own, [](const auto& known) { return known.second.sha256.empty(); });
-    own[topic] = {
-        OwnTopic::Phase::synced, revision_, sha256, sha256.empty() ? Writers{} : succession_.known};
-    return context_.save();
+    own[state.topic] = {OwnTopic::Phase::synced,
+                        state.revision,
+                        sha256,
+                        sha256.empty() ? Writers{} : state.succession.known};
 }
 
 void Sender::note_failure(const std::string& topic, const Error& error, MonoTime now) {

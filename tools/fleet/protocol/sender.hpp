@@ -1,5 +1,6 @@
-// Copies a member's own topics into the stream: claims a free slot in the head, writes the parts,
-// and then commits the head. Until the commit, readers see the old state.
+// Copies a member's own topics into the stream: claims free slots in the head, writes the parts,
+// and then commits the head. Until the commit, readers see the old states. Small topics share one
+// claim and one commit, because the head lists all topics.
 #pragma once
 
 #include "fleet/protocol/transfer.hpp"
@@ -29,22 +30,35 @@ class Sender {
 
     // All uploads share the rate.
     [[nodiscard]] Pacer& pacer() { return up_; }
-    // The place that is being written, or null.
-    [[nodiscard]] const Entry* upload() const { return upload_ ? &upload_->entry() : nullptr; }
-    // The age of the oldest change that is not in the stream, of other topics than `except`.
-    [[nodiscard]] std::uint64_t unsent_seconds(MonoTime now, std::string_view except = {}) const;
+    [[nodiscard]] bool is_uploading(const Entry& place) const;
+    // The age of the oldest change that is not in the stream, except for `committed`.
+    [[nodiscard]] std::uint64_t unsent_seconds(MonoTime now,
+                                               std::span<const StateChange> committed = {}) const;
 
   private:
+    // A topic's state that was read from the store.
+    struct Outgoing {
+        std::string topic;
+        Revision revision{};
+        Succession succession{};
+        std::optional<Upload> upload{};  // nothing: the topic is deleted
+    };
+
     [[nodiscard]] bool is_unsent(const std::string& topic) const;
     [[nodiscard]] std::string objection(const std::string& topic, const Daemon::State& state) const;
-    [[nodiscard]] bool keeps_version(const std::string& topic, const Entry* successor) const;
+    [[nodiscard]] bool keeps_version(const Outgoing& state, const Entry* successor) const;
     // Entry::since for the topic's next state.
-    [[nodiscard]] std::uint64_t since_of(const Entry& next, MonoTime now) const;
+    [[nodiscard]] std::uint64_t since_of(const Outgoing& state,
+                                         const Entry& next,
+                                         MonoTime now) const;
     MonoTime plan_round(MonoTime now);
-    Status begin(const std::string& topic, MonoTime now);
-    Status advance(Upload& upload, MonoTime now);
-    Status commit(const std::string& topic, const Entry* entry, MonoTime now);
-    Status note_synced(const std::string& topic, const std::string& sha256);
+    [[nodiscard]] bool fits_batch(const std::string& topic) const;
+    Status begin_batch(MonoTime now);
+    Status add_to_batch(const std::string& topic, MonoTime now);
+    Status advance(std::vector<Outgoing>::iterator state, MonoTime now);
+    Status commit(MonoTime now);
+    void give_up_batch(MonoTime now);
+    void note_synced(const Outgoing& state, const std::string& sha256);
     void note_failure(const std::string& topic, const Error& error, MonoTime now);
 
     Context& context_;
@@ -62,10 +76,7 @@ class Sender {
     std::map<std::string, MonoTime> not_before_;  // by Policy::every
     // The smallest topic comes last and goes first. Each round ends, so that none is starved.
     std::vector<std::string> round_;
-    std::optional<Upload> upload_;
-    // Both of the state that was read last.
-    Revision revision_{};
-    Succession succession_;
+    std::vector<Outgoing> batch_;
     bool needs_space_{false};  // the site's last upload met a full stream
 };
 

@@ -14,10 +14,10 @@ constexpr Duration full_stream_delay = std::chrono::seconds{10};
 
 }  // namespace
 
-Due Upkeep::step(const Entry* upload, MonoTime now) {
+Due Upkeep::step(const std::function<bool(const Entry&)>& is_uploaded, MonoTime now) {
     if (!ownership_.is_owner()) return never;
     for (const Entry& place : ownership_.head().spent) {
-        if (upload == nullptr || !upload->has_place_of(place)) return empty_next_part(place, now);
+        if (!is_uploaded(place)) return empty_next_part(place, now);
     }
     return check_next_part(now);
 }

@@ -4,6 +4,7 @@
 
 #include "fleet/protocol/ownership.hpp"
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -15,8 +16,8 @@ class Upkeep {
   public:
     Upkeep(Context& context, Ownership& ownership) : context_(context), ownership_(ownership) {}
 
-    // `upload` is the place that is being written, or null.
-    Due step(const Entry* upload, MonoTime now);
+    // `is_uploaded` tells the places that are being written.
+    Due step(const std::function<bool(const Entry&)>& is_uploaded, MonoTime now);
     // The head was read anew. Its spent places may still get writes that were thought lost: from
     // the buffers of a closed connection, or from the original of a copied card.
     void distrust_spent(MonoTime now);

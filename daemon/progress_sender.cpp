@@ -1,0 +1,27 @@
+#include "daemon/progress_sender.hpp"
+
+#include "control/protocol.hpp"
+
+#include <algorithm>
+#include <string>
+#include <tuple>
+#include <utility>
+
+#include <sys/socket.h>
+
+namespace durability::daemon {
+
+bool ProgressSender::send(int socket) {
+    const std::uint64_t before = std::exchange(seen_, traffic_());
+    // A domain that restarts begins to count again.
+    if (seen_ <= before) return false;
+    constexpr std::uint64_t most_spaces = 4'096;
+    const std::string spaces(
+        std::clamp<std::uint64_t>((seen_ - before) / control::bytes_per_space, 1, most_spaces),
+        ' ');
+    // A client whose buffer is full has spaces to read already.
+    std::ignore = ::send(socket, spaces.data(), spaces.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+    return true;
+}
+
+}  // namespace durability::daemon
