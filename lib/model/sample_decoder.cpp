@@ -80,4 +80,15 @@ Result<const ContentSample*> DecodedContent::next() {
         fmt::format("the content has {} of {} samples", samples_, description_.revision.samples));
 }
 
+Result<const ContentSample*> DecodedContent::front() {
+    const auto has_piece = read_piece(piece_);
+    if (!has_piece) return tl::unexpected(has_piece.error());
+    const auto header = *has_piece ? decode_sample_header(piece_) : std::nullopt;
+    if (!header || header->sample.writer >= description_.writers.size()) return nullptr;
+    const ByteView rest = ByteView(piece_).subspan(header->size);
+    front_ = header->sample;
+    front_.payload = rest.first(std::min<std::size_t>(rest.size(), header->payload_size));
+    return &front_;
+}
+
 }  // namespace durability

@@ -42,6 +42,7 @@ class DecodedContent : public ContentSource {
 
     [[nodiscard]] const TopicDescription& description() const final { return description_; }
     [[nodiscard]] Result<const ContentSample*> next() final;
+    [[nodiscard]] Result<const ContentSample*> front() final;
 
   private:
     // Replaces the content of `piece`. False: the stream has ended, and `piece` is not used.
@@ -50,6 +51,7 @@ class DecodedContent : public ContentSource {
     TopicDescription description_;
     SampleDecoder decoder_{description_, unlimited};
     Buffer piece_;
+    ContentSample front_;
     std::uint64_t samples_{0};
 };
 

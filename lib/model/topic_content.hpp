@@ -85,6 +85,9 @@ class ContentSource {
     // Null after the last of description().revision.samples samples. The sample and its payload are
     // valid until the next call. After an error the content is incomplete.
     [[nodiscard]] virtual Result<const ContentSample*> next() = 0;
+    // In place of all calls of next(): the first sample, perhaps with only the beginning of its
+    // payload. That is checked only if the content is a version's, whose pieces have checksums.
+    [[nodiscard]] virtual Result<const ContentSample*> front() { return next(); }
 };
 
 // The encodings are stable: files contain them. The encoders append to `out`.

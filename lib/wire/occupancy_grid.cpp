@@ -7,8 +7,9 @@
 #include <bit>
 
 namespace durability::wire {
+namespace {
 
-std::optional<OccupancyGrid> decode_occupancy_grid(ByteView payload) {
+std::optional<OccupancyGrid> decode_grid(ByteView payload, bool takes_cells) {
     constexpr std::size_t time_size = 8;
     const auto header = decode_encapsulation(payload);
     if (!header) return std::nullopt;
@@ -28,8 +29,18 @@ std::optional<OccupancyGrid> decode_occupancy_grid(ByteView payload) {
         value = std::bit_cast<double>(in.u64());
     for (double& value : grid.orientation)
         value = std::bit_cast<double>(in.u64());
-    grid.cells = in.take(in.u32());
+    if (takes_cells) grid.cells = in.take(in.u32());
     return in.ok() ? std::optional(std::move(grid)) : std::nullopt;
+}
+
+}  // namespace
+
+std::optional<OccupancyGrid> decode_occupancy_grid(ByteView payload) {
+    return decode_grid(payload, true);
+}
+
+std::optional<OccupancyGrid> decode_grid_front(ByteView payload) {
+    return decode_grid(payload, false);
 }
 
 Buffer encode_grid_front(const OccupancyGrid& grid, std::uint32_t cells, WallTime time) {

@@ -27,6 +27,8 @@ struct OccupancyGrid {
 
 // Nothing if the payload is malformed. The number of cells need not fit width and height.
 [[nodiscard]] std::optional<OccupancyGrid> decode_occupancy_grid(ByteView payload);
+// The same without `cells`, of a payload that may end within them.
+[[nodiscard]] std::optional<OccupancyGrid> decode_grid_front(ByteView payload);
 // All of the payload that precedes its `cells` cells; `grid.cells` is not used. `time` becomes
 // header.stamp and info.map_load_time.
 [[nodiscard]] Buffer encode_grid_front(const OccupancyGrid& grid,

@@ -17,6 +17,13 @@ bool add_extent(state::StateSource& source, const std::string& topic, TopicVersi
     if (!content) return true;
     const TopicDescription& description = (*content)->description();
     if (std::ranges::none_of(description.groups, is_grid_group)) return false;
+    if (version.number != 0 && version.samples == 1) {
+        const ContentSample* const sample = (*content)->front().value_or(nullptr);
+        const auto grid =
+            sample != nullptr ? wire::decode_grid_front(sample->payload) : std::nullopt;
+        if (grid) version.extent = extent_of(*grid);
+        return true;
+    }
     // The samples come in the order of their arrival, so the newest map counts.
     for (auto next = (*content)->next(); next && *next != nullptr; next = (*content)->next()) {
         const ContentSample& sample = **next;
