@@ -147,7 +147,7 @@ class Session : public std::enable_shared_from_this<Session> {
         timer_.async_wait([weak = weak_from_this(), number = asked_, step, left](error_code error) {
             const auto self = weak.lock();
             if (error || !self || self->ended_ || self->answered_ >= number) return;
-            if (self->progress_.send(self->socket_.native_handle()))
+            if (self->progress_.send(self->socket_))
                 return self->await_answer(step, self->times_.answer);
             if (left > step) return self->await_answer(step, left - step);
             self->finish(

@@ -7,11 +7,9 @@
 #include <tuple>
 #include <utility>
 
-#include <sys/socket.h>
-
 namespace durability::daemon {
 
-bool ProgressSender::send(int socket) {
+bool ProgressSender::send(boost::asio::local::stream_protocol::socket& socket) {
     const std::uint64_t before = std::exchange(seen_, traffic_());
     // A domain that restarts begins to count again.
     if (seen_ <= before) return false;
@@ -20,7 +18,9 @@ bool ProgressSender::send(int socket) {
         std::clamp<std::uint64_t>((seen_ - before) / control::bytes_per_space, 1, most_spaces),
         ' ');
     // A client whose buffer is full has spaces to read already.
-    std::ignore = ::send(socket, spaces.data(), spaces.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+    boost::system::error_code ignored;
+    std::ignore = socket.non_blocking(true, ignored);
+    socket.write_some(boost::asio::buffer(spaces), ignored);
     return true;
 }
 

@@ -2,6 +2,10 @@
 // JSON for each MiB of the stores' traffic (lib/control/PROTOCOL.md).
 #pragma once
 
+#include "net/asio.hpp"
+
+#include <boost/asio/local/stream_protocol.hpp>
+
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -19,7 +23,7 @@ class ProgressSender {
     // The client begins to wait.
     void restart() { seen_ = traffic_(); }
     // Call it only between two replies. False: there was no traffic since the last call.
-    bool send(int socket);
+    bool send(boost::asio::local::stream_protocol::socket& socket);
 
   private:
     Traffic traffic_;

@@ -4,7 +4,6 @@
 #include "base/text.hpp"
 #include "control/protocol.hpp"
 #include "daemon/control_server.hpp"
-#include "store/api/content_stream.hpp"
 
 #include <boost/asio/read.hpp>
 #include <boost/asio/read_until.hpp>
@@ -76,7 +75,7 @@ void TransferSession::tick() {
     timer_.async_wait([self = shared_from_this()](boost::system::error_code error) {
         if (error || self->has_ended()) return;
         if (self->at_store_ > 0 && self->output_.empty()) {
-            self->progress_.send(self->socket_.native_handle());
+            self->progress_.send(self->socket_);
             self->watch();
         } else {
             self->progress_.restart();
@@ -156,8 +155,9 @@ void TransferSession::fetch() {
 
 void TransferSession::on_piece(Result<runtime::Transfers::Piece> piece) {
     if (!piece) return refuse(piece.error());
-    cursor_.snapshot = piece->snapshot;
-    if (cursor_.snapshot) allow_time_for(cursor_.snapshot->description());
+    const bool is_first = !std::exchange(cursor_.snapshot, piece->snapshot);
+    if (const auto description = is_first ? decode_description(piece->bytes) : std::nullopt)
+        allow_time_for(*description);
     const control::PieceHeader header{piece->bytes.size(), piece->snapshot != nullptr};
     send({control::encode_reply(control::encode_data(header)),
           std::move(piece->bytes),

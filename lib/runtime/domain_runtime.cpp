@@ -133,6 +133,7 @@ Result<std::unique_ptr<DomainRuntime>> DomainRuntime::open(
                                                              : ThreadRole::sync);
     };
     thread_options.files = files;
+    thread_options.meter = runtime->disk_meter_;
     // On a thread of the store, which may outlive the runtime and the loop.
     const auto deliver = [self = runtime.get(), alive = runtime->alive_, door = shared.door](
                              std::vector<store::Completion> completions) {

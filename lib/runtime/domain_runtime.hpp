@@ -85,7 +85,9 @@ class DomainRuntime {
     void summary(std::function<void(Summary)> done);
     [[nodiscard]] std::uint64_t activity() const { return service_->activity(); }
     // See Runtime::disk_traffic().
-    [[nodiscard]] std::uint64_t disk_traffic() const { return *disk_meter_; }
+    [[nodiscard]] std::uint64_t disk_traffic() const {
+        return disk_meter_->transferred + disk_meter_->synced;
+    }
     // Another configuration is in force; see DomainService::reload().
     [[nodiscard]] std::vector<TopicEffect> reload(const Config& config,
                                                   std::span<const TopicRule> changed);
@@ -190,8 +192,7 @@ class DomainRuntime {
     std::vector<net::Interface> host_interfaces_;  // also those that are not in use
     std::vector<rtps::Transmit> transmits_;
     store::StoreStatus last_status_;
-    std::shared_ptr<std::atomic<std::uint64_t>> disk_meter_{
-        std::make_shared<std::atomic<std::uint64_t>>(0)};
+    std::shared_ptr<store::DiskMeter> disk_meter_{std::make_shared<store::DiskMeter>()};
     StoreRequests requests_;
     Transfers transfers_{requests_, service_, [this] { turn(); }};
     struct WaitingForOpen {

@@ -164,6 +164,8 @@ struct StoreThread::Impl {
     std::vector<Completion> out;
     bool syncing{false};
     SteadyTime job_begun{};
+    SteadyTime job_moved{};  // when the job was last seen to make progress
+    std::uint64_t synced_bytes{0};
     bool job_is_slow{false};
     bool job_is_stuck{false};
     bool was_busy{false};  // appended to since the last idle moment
@@ -276,7 +278,7 @@ SteadyTime StoreThread::Impl::next_look() const {
         next = SteadyTime{std::max(flush, to_mono(now)).time_since_epoch()};
     if (store->degraded()) next = std::min(next, next_retry);
     if (syncing && !job_is_slow) next = std::min(next, job_begun + options.slow_after);
-    if (syncing && !job_is_stuck) next = std::min(next, job_begun + options.stuck_after);
+    if (syncing && !job_is_stuck) next = std::min(next, job_moved + options.stuck_after);
     return next;
 }
 
@@ -346,7 +348,7 @@ void StoreThread::Impl::start_job() {
     SyncJob job = store->begin_sync(out, due);
     if (job.empty()) return;
     syncing = true;
-    job_begun = now;
+    job_begun = job_moved = now;
     job_is_slow = job_is_stuck = came_round = false;
     lane.put(std::move(job));
 }
@@ -370,8 +372,11 @@ void StoreThread::Impl::finish(SyncJob job) {
 
 void StoreThread::Impl::watch_job(SteadyTime now) {
     if (!syncing) return;
+    if (const std::uint64_t synced = options.meter->synced;
+        std::exchange(synced_bytes, synced) != synced && !job_is_stuck)
+        job_moved = now;
     const bool slow = now >= job_begun + options.slow_after;
-    const bool stuck = now >= job_begun + options.stuck_after;
+    const bool stuck = now >= job_moved + options.stuck_after;
     if (slow || stuck) store->on_slow_disk(stuck && !job_is_stuck, out);
     job_is_slow = slow;
     job_is_stuck = stuck;

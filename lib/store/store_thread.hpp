@@ -5,6 +5,7 @@
 // disk. Compaction runs in slices when no command waits.
 #pragma once
 
+#include "store/fs/disk_meter.hpp"
 #include "store/store.hpp"
 
 #include <chrono>
@@ -38,6 +39,8 @@ struct StoreThreadOptions {
     std::function<void(StoreThreadRole)> on_start{};
     // What the store lies on; nothing where it outlives the process's last thread anyway.
     std::shared_ptr<FileSystem> files{};
+    // A sync that makes progress is not stuck.
+    std::shared_ptr<DiskMeter> meter{std::make_shared<DiskMeter>()};
 };
 
 class StoreThread {

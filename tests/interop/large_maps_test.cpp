@@ -82,6 +82,28 @@ TEST_CASE("a map of 512 MiB is kept with the packaged settings", "[.][largest_ma
     keep_large_map(GENERATE(from_range(both_vendors)), 512U << 20U, "");
 }
 
+TEST_CASE("a reader gets nothing of a map whose damage shows only at the checksum") {
+    const Vendor vendor = GENERATE(from_range(both_vendors));
+    CAPTURE(name(vendor));
+    constexpr std::size_t size = 40'000'000;
+    World world("  - { topic: /map, storage: disk }\n");
+    world.start_daemon();
+    meet(*publish_map(world, Vendor::cyclone, size), Fate::ended);
+    for (const auto& entry :
+         std::filesystem::recursive_directory_iterator(world.state_directory())) {
+        if (!entry.is_regular_file() || entry.file_size() < size) continue;
+        std::fstream file(entry.path(), std::ios::in | std::ios::out | std::ios::binary);
+        file.seekp(size / 100) << "damage";
+    }
+    const auto reader = world.subscriber(vendor, of_map({"--stay", "--quiet"}));
+    REQUIRE(world.daemon().wait_line("event=ReplayWriteFailed", patience));
+    CHECK_THAT(run_tool_until(world, {"readers", "--json"}, {"unconfirmed"}),
+               Contains("unconfirmed"));
+    reader->write_line("exit");
+    const Summary summary = summaries(*reader).at(0);
+    CHECK(summary.valid + summary.bad == 0);
+}
+
 TEST_CASE("a Fast DDS reader gets the right map if the daemon is killed while it sends") {
     constexpr std::string_view rule = "  - { topic: /map, storage: disk }\n";
     World world(rule, "replay: { max_rate: 1MiB }\n");

@@ -118,7 +118,7 @@ class PosixFile final : public File {
 
   private:
     std::size_t count(std::size_t bytes) const {
-        if (meter_) meter_->fetch_add(bytes, std::memory_order_relaxed);
+        if (meter_) meter_->transferred.fetch_add(bytes, std::memory_order_relaxed);
         return bytes;
     }
 
@@ -136,7 +136,7 @@ class PosixFile final : public File {
             std::ignore = ::sync_file_range(fd_.get(), at, 2 * step, SYNC_FILE_RANGE_WRITE);
             if (::sync_file_range(fd_.get(), at, step, SYNC_FILE_RANGE_WAIT_BEFORE | waits) != 0)
                 return failed("sync", path_, errno);
-            count(max_transfer);
+            meter_->synced += max_transfer;
         }
         return {};
     }

@@ -1,17 +1,16 @@
 // FileSystem on the operating system.
 #pragma once
 
+#include "store/fs/disk_meter.hpp"
 #include "store/fs/file_system.hpp"
 
-#include <atomic>
 #include <utility>
 
 namespace durability::store {
 
 class PosixFileSystem final : public FileSystem {
   public:
-    // Counts the bytes that are read from, written to or synced in the files under one folder.
-    using Meter = std::shared_ptr<std::atomic<std::uint64_t>>;
+    using Meter = std::shared_ptr<DiskMeter>;  // counts for the files under one folder
 
     PosixFileSystem() = default;
     PosixFileSystem(std::string folder, Meter meter)

@@ -293,7 +293,7 @@ constexpr std::array all_commands{
             "Delete samples: all, or by writer, instance or type.",
             1,
             1,
-            "socket state-dir json domain writer instance old-types pinned dry-run yes progress",
+            "socket state-dir json domain writer instance old-types pinned dry-run yes",
             run_purge},
     Command{"Maintenance",
             "compact",

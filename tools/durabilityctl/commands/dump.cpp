@@ -8,6 +8,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace durability::ctl {
 namespace {
 
@@ -18,6 +20,15 @@ bool is_wanted(const SampleMeta& sample, const Arguments& arguments) {
     if (!arguments.related_writer) return true;
     if (!sample.related || sample.related->id.writer != *arguments.related_writer) return false;
     return !arguments.related_number || sample.related->id.number == *arguments.related_number;
+}
+
+// In pieces, because the text has twice the size of the sample.
+void print_payload(ByteView payload) {
+    constexpr std::size_t piece = 64U << 10U;
+    print(R"(,"payload":")");
+    for (std::size_t at = 0; at < payload.size(); at += piece)
+        print(to_hex(payload.subspan(at, std::min(piece, payload.size() - at))));
+    print("\"");
 }
 
 }  // namespace
@@ -40,10 +51,9 @@ Outcome run_dump(const Arguments& arguments) {
             ++seen;
             if (!is_wanted(one.sample.meta, arguments)) return true;
             ++shown;
-            const std::string payload =
-                arguments.payload ? fmt::format(R"(,"payload":"{}")", to_hex(one.sample.payload))
-                                  : "";
-            print(fmt::format("{{{}{}}}\n", sample_members(domain.history.domain, one), payload));
+            print("{" + sample_members(domain.history.domain, one));
+            if (arguments.payload) print_payload(one.sample.payload);
+            print("}\n");
             return true;
         };
         if (auto walked =

@@ -1,7 +1,6 @@
 #include "durabilityctl/sources/source.hpp"
 
 #include "durabilityctl/formats/output.hpp"
-#include "durabilityctl/views/progress.hpp"
 #include "state/store_at_rest.hpp"
 
 #include "base/advice.hpp"
@@ -117,11 +116,7 @@ Result<std::string> exchange_with_advice(const Arguments& arguments,
                                          const control::Request& request) {
     // Longer than the daemon takes to say that its disk does not answer.
     constexpr auto patience = std::chrono::seconds{40};
-    ProgressLine progress(arguments.command, arguments.progress);
-    auto line = control::exchange(socket_path(arguments),
-                                  request,
-                                  patience,
-                                  std::bind_front(&ProgressLine::add_bytes, &progress));
+    auto line = control::exchange(socket_path(arguments), request, patience);
     if (!line) return with_advice(arguments, line.error());
     return line;
 }
