@@ -45,7 +45,7 @@ void LargeReads::do_slice(Out& out) {
     if (group == groups_.end()) group = groups_.begin();
     last_ = group->first;
     auto& [commands, reading] = group->second;
-    CheckedFrame checked;
+    LargeFrame checked;
     const Status done = reading->frame.read_slice(
         [](const FrameHeader& header) { return header.payload_length; },
         [&](std::uint64_t /*offset*/, const FrameHeader& header, Buffer& body) {

@@ -249,7 +249,7 @@ std::optional<FrameStream> SampleReader::open_large(const ReadSamples& command) 
     return FrameStream(segment.file.file, segment.file.salt(), large.begin(), large.end());
 }
 
-SamplesRead SampleReader::read(const ReadSamples& command, Out& out, CheckedFrame* first) {
+SamplesRead SampleReader::read(const ReadSamples& command, Out& out, LargeFrame* first) {
     SamplesRead answer{command.ticket, command.group, {}, nullptr};
     auto buffers = std::make_shared<std::vector<Buffer>>();
     answer.samples.resize(command.arrivals.size());

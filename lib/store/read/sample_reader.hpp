@@ -23,7 +23,7 @@ struct Wanted;
                            WallTime now);
 
 // A frame whose checksums hold.
-struct CheckedFrame {
+struct LargeFrame {
     FrameHeader header{};
     Buffer body{};
 };
@@ -43,7 +43,7 @@ class SampleReader : private StoreContext {
     // `first`: what was read from open_large(), or null. The answer may take its body.
     [[nodiscard]] SamplesRead read(const ReadSamples& command,
                                    Out& out,
-                                   CheckedFrame* first = nullptr);
+                                   LargeFrame* first = nullptr);
     [[nodiscard]] InstancesListed list_instances(const ListInstances& command, Out& out);
     // Extracts the keys of samples that were stored before their type was known.
     [[nodiscard]] FoundKeys read_missing_keys(const Group& group, Out& out);
