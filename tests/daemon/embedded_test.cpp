@@ -140,6 +140,22 @@ TEST_CASE("the library writes its events to stderr only on request") {
     CHECK((written.find("event=") != std::string::npos) == is_requested);
 }
 
+TEST_CASE("a served topic keeps its rule while others are served, or served anew") {
+    const test::ScratchFolder folder;
+    std::atomic<int> broken{0};
+    ServiceOptions options = options_in(folder);
+    options.on_event = [&](const Event& event) {
+        broken += event.kind == EventKind::InvariantBroken ? 1 : 0;
+    };
+    auto service = DurabilityService::start(options);
+    REQUIRE(service);
+    for (const char* topic : {"first", "second", "third", "second"})
+        REQUIRE(service->serve(topic, "Type", KeyedChoice::no));
+    CHECK(service->served_topics().value().size() == 3);
+    service->shutdown();
+    CHECK(broken == 0);
+}
+
 TEST_CASE("a disk that answers after the service was shut down finds nobody missing") {
     const test::ScratchFolder folder;
     {

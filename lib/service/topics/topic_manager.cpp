@@ -2,6 +2,7 @@
 
 #include "types/topic_keys.hpp"
 
+#include "base/invariant.hpp"
 #include "config/rule_lookup.hpp"
 #include "discovery/matching.hpp"
 #include "service/ingest/ingest.hpp"
@@ -16,6 +17,36 @@
 #include <utility>
 
 namespace durability::service {
+namespace {
+
+// True also for no rule.
+bool is_in(std::span<const TopicRule> rules, const TopicRule* rule) {
+    const std::less<> precedes;
+    return rule == nullptr ||
+           (!precedes(rule, rules.data()) && precedes(rule, std::to_address(rules.end())));
+}
+
+// Apart from those that select what a changed rule does, both lists have the same rules in the same
+// order.
+std::map<const TopicRule*, const TopicRule*> unchanged_rules(std::span<const TopicRule> before,
+                                                             std::span<const TopicRule> after,
+                                                             std::span<const TopicRule> changed) {
+    const auto is_unchanged = [&](const TopicRule& rule) {
+        return std::ranges::none_of(changed,
+                                    std::bind_front(config::have_same_selection, std::cref(rule)));
+    };
+    std::map<const TopicRule*, const TopicRule*> successors;
+    auto next = after.begin();
+    for (const TopicRule& rule : before) {
+        if (!is_unchanged(rule)) continue;
+        next = std::find_if(next, after.end(), is_unchanged);
+        if (next == after.end()) break;
+        successors.emplace_hint(successors.end(), &rule, &*next++);
+    }
+    return successors;
+}
+
+}  // namespace
 namespace {
 
 bool is_exact(const TopicRule& rule) {
@@ -232,6 +263,13 @@ std::vector<TopicEffect> TopicManager::reload(const Config& before,
         effects.push_back({context_.domain, key.topic, key.type, kind});
     };
     const std::set<GroupKey> known = groups_under(changed);
+    if (!changed.empty()) {
+        const auto successors = unchanged_rules(before.topics, context_.config.topics, changed);
+        for (const auto& [key, group] : context_.groups.all()) {
+            if (const auto same = successors.find(group->rule); same != successors.end())
+                set_rule(*group, same->second);
+        }
+    }
     reconfigure_store(before, known);
     std::vector<std::pair<ServedGroup*, ServePolicy>> policies_before;  // of those that change
     bool is_any_withdrawn = false;
@@ -265,6 +303,9 @@ std::vector<TopicEffect> TopicManager::reload(const Config& before,
     serve_by(changed.empty() ? context_.config.topics : changed, now);
     replay_.retry_refused(now);
     replay_.wake_waiting();
+    for (const auto& [key, group] : context_.groups.all())
+        invariant(is_in(context_.config.topics, group->rule),
+                  "no group keeps a rule of the old config");
     for (const GroupKey& key : groups_under(changed)) {
         if (!known.contains(key)) note(key, TopicEffect::Kind::served);
     }
