@@ -10,7 +10,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <cmath>
 #include <stdexcept>
 
 namespace durability::bench {
@@ -104,12 +103,8 @@ Lines commands_among_topics(const Settings& settings) {
 }
 
 Lines commands_on_a_map(const Settings& settings) {
-    const auto side = static_cast<std::size_t>(std::sqrt(settings.samples(16'000'000)));
     World world(settings.directory, {.history = "history: keep_last"});
-    world.start_daemon();
-    import_map(world, side, 97);
-    need_end(*start_tool(world, {"pin", "/map"}));
-    import_map(world, side, 89);
+    const std::size_t side = start_with_pinned_map(settings, world);
     const std::string yaml = write_map(world, side, 83);
     const std::string image = (world.directory() / "site.pgm").string();
     const std::string name = (world.directory() / "exported").string();

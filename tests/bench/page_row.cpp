@@ -4,17 +4,11 @@
 
 #include <fmt/format.h>
 
-#include <cmath>
-
 namespace durability::bench {
 
 Lines map_page(const Settings& settings) {
-    const auto side = static_cast<std::size_t>(std::sqrt(settings.samples(16'000'000)));
     World world(settings.directory, {.history = "history: keep_last"});
-    world.start_daemon();
-    import_map(world, side, 97);
-    need_end(*start_tool(world, {"pin", "/map"}));
-    import_map(world, side, 89);
+    const std::size_t side = start_with_pinned_map(settings, world);
     const auto web = start_tool(world, {"web", "--listen", "127.0.0.1:7480"});
     need_line(*web, "http://");
     const std::string address = web->lines().front();

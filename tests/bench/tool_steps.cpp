@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include <cmath>
 #include <fstream>
 
 namespace durability::bench {
@@ -31,8 +32,13 @@ std::string write_map(const World& world, std::size_t side, std::size_t wall_spa
     return yaml;
 }
 
-void import_map(const World& world, std::size_t side, std::size_t wall_spacing) {
-    need_end(*start_tool(world, {"import", write_map(world, side, wall_spacing)}));
+std::size_t start_with_pinned_map(const Settings& settings, World& world) {
+    const auto side = static_cast<std::size_t>(std::sqrt(settings.samples(16'000'000)));
+    world.start_daemon();
+    need_end(*start_tool(world, {"import", write_map(world, side, 97)}));
+    need_end(*start_tool(world, {"pin", "/map"}));
+    need_end(*start_tool(world, {"import", write_map(world, side, 89)}));
+    return side;
 }
 
 double median_ms_of(const Settings& settings, const std::function<void()>& work) {
