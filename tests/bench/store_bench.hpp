@@ -40,6 +40,9 @@ class QuickFileSystem final : public FileSystem {
     Status rename(const std::string& from, const std::string& to) override {
         return files_.rename(from, to);
     }
+    Status link(const std::string& from, const std::string& to) override {
+        return files_.link(from, to);
+    }
     Status remove(const std::string& path) override { return files_.remove(path); }
     Status remove_directory(const std::string& path) override {
         return files_.remove_directory(path);

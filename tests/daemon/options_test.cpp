@@ -117,7 +117,7 @@ TEST_CASE("the help names every option") {
                                "--version"}) {
         CHECK_THAT(help_text(), Contains(option));
     }
-    CHECK_THAT(version_text(), Contains("store format 8"));
+    CHECK_THAT(version_text(), Contains("store format 9"));
 }
 
 }  // namespace options_test

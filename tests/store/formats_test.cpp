@@ -234,4 +234,16 @@ TEST_CASE("a store of format 8 opens with its versions, its pin, and an imported
     CHECK(world.count(EventKind::CorruptLog) + world.count(EventKind::ForeignFile) == 0);
 }
 
+TEST_CASE("a store of format 9 opens with the linked payloads of its versions") {
+    Unpacked stored("store/formats/format-9");
+    StoreWorld& world = stored.world;
+    for (const auto& [version, cell] :
+         std::map<std::uint64_t, std::uint8_t>{{0, 255}, {1, 100}, {2, 0}}) {
+        world.tell(ReadContent{1, "rt/map", nullptr, version});
+        SnapshotContent content(last_result<ContentRead>(world).value().snapshot);
+        CHECK(std::ranges::count(read_all(content).value().at(0), cell) >= 2'100 * 2'100);
+    }
+    CHECK(world.count(EventKind::CorruptLog) + world.count(EventKind::ForeignFile) == 0);
+}
+
 }  // namespace formats_test

@@ -254,7 +254,7 @@ TEST_CASE("files of version 1 are read, and what comes later goes to files of th
     FileHeader records;
     REQUIRE(decode_file_header(prepared.files.content("disk/records.log").value(), records) ==
             HeaderVerdict::good);
-    CHECK(records.version == store_format_version);
+    CHECK(records.version == common_format);
 }
 
 TEST_CASE("a second damaged file does not replace the first that was set aside") {

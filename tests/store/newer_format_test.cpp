@@ -68,7 +68,7 @@ TEST_CASE("any file of a newer format stops the start and a repair, and no file 
         files.put(path, as_newer(file.second));
         const auto before = contents(files);
         const std::string refusal =
-            path + ": the file has store format 9, and this release reads up to format 8; upgrade";
+            path + ": the file has store format 10, and this release reads up to format 9; upgrade";
         REQUIRE_FALSE(world.open());
         CHECK(world.error.code == Errc::version);
         CHECK_THAT(world.error.detail, Contains(refusal));

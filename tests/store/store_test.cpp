@@ -726,7 +726,7 @@ TEST_CASE("a newer file among those read later ends the reading, by name, and is
     Buffer content = *files.content(path);
     world.options.load_later = true;
     SECTION("by its header") {
-        content[8] = 9;
+        content[8] = store_format_version + 1;
         const std::uint32_t sum = crc32c(ByteView(content).first(60));
         for (unsigned i = 0; i < 4; ++i)
             content[60 + i] = static_cast<std::uint8_t>(sum >> (8 * i));

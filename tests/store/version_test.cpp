@@ -2,6 +2,7 @@
 #include "upload.hpp"
 
 #include "store/read/snapshot.hpp"
+#include "store/repair/verify.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -206,6 +207,70 @@ TEST_CASE("a crash at any point leaves the old or the new state, and loses no ve
         REQUIRE(map.values() == found);
     }
     CHECK(seen.size() == 2);
+}
+
+TEST_CASE("a crash while a large map becomes a version loses neither map") {
+    const PowerCut cut = GENERATE(PowerCut::drop_unsynced, PowerCut::mangle);
+    bool was_complete = false;
+    for (std::uint64_t call = 1; !was_complete; ++call) {
+        CAPTURE(cut, call);
+        MapStore map;
+        map.size = large_value;
+        map.publish_anew(1);
+        map.size = 600;
+        const std::uint64_t end = map.files.calls() + call;
+        map.files.power_off_at(end);
+        map.publish_anew(2);
+        was_complete = map.files.calls() < end;
+        map.restart(cut, call);
+        const std::vector<TopicVersion> versions = map.ask().value().versions;
+        REQUIRE(versions.size() == (map.value_of(0) == 2 ? 1 : 0));
+        map.size = large_value;
+        REQUIRE(map.value_of(versions.empty() ? 0 : versions.front().number) == 1);
+        REQUIRE(map.version_files().size() == 2 * versions.size());
+    }
+}
+
+TEST_CASE_METHOD(Plain, "a large map is written once, whatever becomes of it") {
+    size = large_value;
+    const auto written = [&] { return files.bytes_written() / large_value; };
+    publish_anew(1);
+    update(2);
+    // The writer ends before its sample is synced.
+    world.append(group, writer_guid(writer), ++number, payload(3), {}, Lifecycle::data, now);
+    world.tell(WriterGone{group, writer_guid(writer), now});
+    CHECK(written() == 3);
+    publish_anew(4);
+    REQUIRE(put(5));
+    CHECK(written() == 5);
+    REQUIRE(ask(Action::pin, 1));
+    restart(PowerCut::drop_unsynced);
+    CHECK(values() == Values{5, 4, 3});
+    CHECK(version_files().size() == 4);
+    CHECK(world.count(EventKind::ForeignFile) == 0);
+    CHECK(verify(files, "disk").value().damaged == 0);
+
+    const std::string link = version_files().front();
+    REQUIRE(link.ends_with("-1.payload"));
+    SECTION("damage") {
+        flip_bit(link, large_value / 2);
+        CHECK(verify(files, "disk").value().damaged == 1);
+        CHECK_FALSE(check_version(files, version_files().at(1)));
+    }
+    SECTION("a lost link") {
+        REQUIRE(files.remove(link));
+        CHECK(verify(files, "disk").value().damaged == 1);
+        restart(PowerCut::keep_everything);
+        CHECK(intact_values() == Values{5, 4});
+    }
+    SECTION("rotation") {
+        REQUIRE(ask(Action::unpin, 1));
+        limit = 1;
+        open_group();
+        publish_anew(6);
+        CHECK(values() == Values{6, 5});
+        CHECK(version_files().size() == 2);
+    }
 }
 
 TEST_CASE_METHOD(Plain, "a pinned state outlasts a node that respawns in a loop") {

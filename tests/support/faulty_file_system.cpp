@@ -78,6 +78,7 @@ using Names = std::map<std::string, std::shared_ptr<Node>>;
 struct FaultyFileSystem::State {
     mutable std::mutex mutex;
     std::uint64_t bytes_read{0};
+    std::uint64_t bytes_written{0};
     Names live;
     Names durable;
     std::set<std::string> directories{""};
@@ -183,6 +184,7 @@ class FaultyFile final : public store::File {
         // What does not work works half: the worst a short write can leave.
         const std::size_t count = reason != 0 ? bytes.size() / 2 : bytes.size();
         node_->write(offset, bytes.first(count));
+        state_->bytes_written += count;
         if (reason != 0) return refused("write", path_, reason);
         return {};
     }
@@ -349,6 +351,15 @@ Status FaultyFileSystem::rename(const std::string& from, const std::string& to) 
     return {};
 }
 
+Status FaultyFileSystem::link(const std::string& from, const std::string& to) {
+    const std::lock_guard lock(state_->mutex);
+    if (const int reason = state_->next(Call::rename)) return refused("link", from, reason);
+    const auto found = state_->live.find(from);
+    if (found == state_->live.end()) return refused("link", from, ENOENT);
+    if (!state_->live.emplace(to, found->second).second) return refused("link", to, EEXIST);
+    return {};
+}
+
 Status FaultyFileSystem::remove(const std::string& path) {
     const std::lock_guard lock(state_->mutex);
     if (const int reason = state_->next(Call::remove)) return refused("remove", path, reason);
@@ -441,6 +452,11 @@ Result<std::unique_ptr<store::Lease>> FaultyFileSystem::lock(const std::string& 
 std::uint64_t FaultyFileSystem::calls() const {
     const std::lock_guard lock(state_->mutex);
     return state_->calls;
+}
+
+std::uint64_t FaultyFileSystem::bytes_written() const {
+    const std::lock_guard lock(state_->mutex);
+    return state_->bytes_written;
 }
 
 std::uint64_t FaultyFileSystem::bytes_read() const {

@@ -50,6 +50,7 @@ class FaultyFileSystem final : public store::FileSystem {
     Result<std::vector<store::DirectoryEntry>> list(const std::string& directory) override;
     Status make_directory(const std::string& path) override;
     Status rename(const std::string& from, const std::string& to) override;
+    Status link(const std::string& from, const std::string& to) override;
     Status remove(const std::string& path) override;
     Status remove_directory(const std::string& path) override;
     Status sync_directory(const std::string& directory) override;
@@ -60,6 +61,7 @@ class FaultyFileSystem final : public store::FileSystem {
     [[nodiscard]] std::uint64_t calls() const;
     [[nodiscard]] std::uint64_t calls(Call kind) const;
     [[nodiscard]] std::uint64_t bytes_read() const;
+    [[nodiscard]] std::uint64_t bytes_written() const;
     // The call with this number (from 1) and, with `onwards`, every later one fails. A failing
     // write may have written a part.
     void fail_at(std::uint64_t number, int reason, bool onwards = false);

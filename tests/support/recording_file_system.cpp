@@ -153,6 +153,10 @@ Status RecordingFileSystem::rename(const std::string& from, const std::string& t
     return {};
 }
 
+Status RecordingFileSystem::link(const std::string& from, const std::string& /*to*/) {
+    return fail(Errc::internal, "link " + from + ": the model has no hard links");
+}
+
 Status RecordingFileSystem::remove(const std::string& path) {
     const std::lock_guard lock(state_->mutex);
     const auto found = state_->names.find(path);

@@ -45,6 +45,7 @@ class RecordingFileSystem final : public store::FileSystem {
     Result<std::vector<store::DirectoryEntry>> list(const std::string& directory) override;
     Status make_directory(const std::string& path) override;
     Status rename(const std::string& from, const std::string& to) override;
+    Status link(const std::string& from, const std::string& to) override;
     Status remove(const std::string& path) override;
     Status remove_directory(const std::string& path) override;
     Status sync_directory(const std::string& path) override;

@@ -10,6 +10,6 @@ namespace durability {
 // DURABILITYD_RT.
 [[nodiscard]] bool has_realtime();
 // The newest store format that this build reads and writes (lib/store/LOG-FORMAT.md).
-inline constexpr unsigned store_format_version = 8;
+inline constexpr unsigned store_format_version = 9;
 
 }  // namespace durability

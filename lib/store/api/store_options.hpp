@@ -15,6 +15,8 @@ namespace durability::store {
 // The greatest that limits.sample_size can be.
 inline constexpr std::uint64_t largest_sample = 1ULL << 30U;
 
+// A last value of this size gets a segment of its own, which a version can take over.
+inline constexpr std::uint64_t large_value = 4ULL << 20U;
 // See StoreOptions::index_floor. A slow card reads this much in under 0.1 s.
 inline constexpr std::uint64_t usual_index_floor = 1ULL << 20U;
 

@@ -92,6 +92,8 @@ class FileSystem {
     virtual Status make_directory(const std::string& path) = 0;
     // Replaces `to` atomically.
     virtual Status rename(const std::string& from, const std::string& to) = 0;
+    // Gives the file a second name, which must be new.
+    virtual Status link(const std::string& from, const std::string& to) = 0;
     virtual Status remove(const std::string& path) = 0;
     // An empty directory.
     virtual Status remove_directory(const std::string& path) = 0;

@@ -284,6 +284,11 @@ Status PosixFileSystem::rename(const std::string& from, const std::string& to) {
     return {};
 }
 
+Status PosixFileSystem::link(const std::string& from, const std::string& to) {
+    if (::link(from.c_str(), to.c_str()) != 0) return failed("link " + from + " to", to, errno);
+    return {};
+}
+
 Status PosixFileSystem::remove(const std::string& path) {
     if (::unlink(path.c_str()) != 0) return failed("remove", path, errno);
     return {};

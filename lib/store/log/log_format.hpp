@@ -42,9 +42,12 @@ inline constexpr std::uint32_t protected_flag = 1;
     return key.protection.is_off() ? 0 : protected_flag;
 }
 
+// Of every file but a version with a linked payload, which has store_format_version.
+inline constexpr std::uint32_t common_format = 8;
+
 struct FileHeader {
     FileType type{FileType::log};
-    std::uint32_t version{store_format_version};
+    std::uint32_t version{common_format};
     std::uint32_t compatible_flags{0};
     std::uint32_t incompatible_flags{0};
     Guid writer{};      // of a log; else unknown
@@ -87,6 +90,7 @@ enum class FrameKind : std::uint8_t {
     unread = 12,      // what a checkpoint says about files that were not read
     version = 13,     // see version_file.hpp
     content = 14,     // a version's description, or a piece of its samples
+    linked = 15,      // a payload of a version that stands in a segment
 };
 
 // Bits of a sample frame's flags. The other kinds have none.
@@ -137,7 +141,7 @@ struct FrameHeader {
 // A kind, flag or reserved bit that only a newer version can have written.
 [[nodiscard]] constexpr bool is_from_newer_version(const FrameHeader& header) {
     return header.reserved != 0 || header.kind < FrameKind::sample ||
-           header.kind > FrameKind::content ||
+           header.kind > FrameKind::linked ||
            (header.kind != FrameKind::sample && header.flags != 0);
 }
 

@@ -79,7 +79,7 @@ Result<ScanResult> RecordFile::open(FileSystem& files, const std::string& folder
     salt_ = scan->header.salt;
     size_ = scan->good_end;
     // A file of an older format does not grow any more, and neither does one that takes no writes.
-    if (scan->header.version < store_format_version || salt_ == 0) return scan;
+    if (scan->header.version < common_format || salt_ == 0) return scan;
     file_ = files.open(path(), OpenMode::read_write).value_or(nullptr);
     if (!file_ || (is_torn && !file_->truncate(size_))) return scan;
     // What is read may lie in the page cache only, and others will rely on it.

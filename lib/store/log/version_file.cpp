@@ -16,6 +16,8 @@ constexpr std::uint64_t version_end_size = frame_size(16);
 // A description that a get can carry.
 constexpr std::uint32_t largest_version_frame = 16U << 20U;
 constexpr std::uint32_t version_of_crash_flag = 1;
+constexpr std::uint32_t format_with_link = 9;
+constexpr std::string_view link_suffix = ".payload";
 
 }  // namespace
 
@@ -46,9 +48,22 @@ bool is_unfinished_version(std::string_view name) {
            parse_version_name(name.substr(0, name.size() - layout::temporary_suffix.size()));
 }
 
-Buffer encode_version_front(const VersionSummary& summary, const TopicDescription& description) {
+std::string payload_link_of(std::string_view version) {
+    return fmt::format("{}{}", version.substr(0, version.rfind('.')), link_suffix);
+}
+
+std::optional<VersionName> parse_payload_link(std::string_view name) {
+    if (!name.ends_with(link_suffix)) return std::nullopt;
+    name.remove_suffix(link_suffix.size());
+    return parse_version_name(fmt::format("{}.version", name));
+}
+
+Buffer encode_version_front(const VersionSummary& summary,
+                            const TopicDescription& description,
+                            bool has_link) {
     Buffer front;
     encode_file_header({.type = FileType::version,
+                        .version = has_link ? format_with_link : common_format,
                         .compatible_flags = summary.is_of_crash ? version_of_crash_flag : 0,
                         .incompatible_flags = description.is_protected() ? protected_flag : 0,
                         .group = hash_of_topic(description.topic)},
@@ -88,6 +103,16 @@ Status VersionWriter::add(ByteView piece) {
     return add_frame(FrameKind::content, piece);
 }
 
+Status VersionWriter::add(const StoredPayload& linked) {
+    Buffer body;
+    ByteWriter out(body);
+    out.u64(linked.offset);
+    out.u64(linked.left);
+    out.u32(linked.crc);
+    out.u32(linked.expected_crc);
+    return add_frame(FrameKind::linked, body);
+}
+
 Status VersionWriter::replace_front(ByteView front) {
     return file_->write(0, front);
 }
@@ -122,11 +147,11 @@ Result<std::shared_ptr<VersionReader>> VersionReader::open(FileSystem& files,
     auto reader = std::make_shared<VersionReader>();
     reader->path_ = path;
     reader->file_ = *std::move(file);
-    if (auto done = reader->read_front(); !done) return tl::unexpected(done.error());
+    if (auto done = reader->read_front(files); !done) return tl::unexpected(done.error());
     return reader;
 }
 
-Status VersionReader::read_front() {
+Status VersionReader::read_front(FileSystem& files) {
     const auto size = file_->size();
     const auto front = size ? read_header(*file_) : tl::unexpected(size.error());
     if (!front) return tl::unexpected(front.error());
@@ -135,6 +160,9 @@ Status VersionReader::read_front() {
     size_ = *size;
     if (front->verdict != HeaderVerdict::good || front->header.type != FileType::version)
         return damaged(0);
+    if (front->header.version >= format_with_link) {
+        if (auto done = open_link(files); !done) return done;
+    }
 
     Buffer body;
     if (auto done = read_frame(offset_, FrameKind::version, body); !done) return done;
@@ -163,15 +191,50 @@ Status VersionReader::read_front() {
     return end < offset_ ? damaged(offset_) : read_frame(end, FrameKind::checkpoint_end, body);
 }
 
+Status VersionReader::open_link(FileSystem& files) {
+    auto link = files.open(payload_link_of(path_), OpenMode::read_only);
+    // Beside a daemon, the version may just have been removed. Its file goes first.
+    if (!link && link.error().code == Errc::not_found && file_->has_name())
+        return fail(Errc::corrupt, link.error().text());
+    const auto size = link ? (*link)->size() : tl::unexpected(link.error());
+    if (!size) return tl::unexpected(size.error());
+    link_ = *std::move(link);
+    linked_size_ = *size;
+    return {};
+}
+
 Status VersionReader::read(Buffer& piece) {
-    return read_frame(offset_, FrameKind::content, piece);
+    if (linked_.left > 0) return read_linked(piece);
+    const std::uint64_t at = offset_;
+    const auto kind = read_frame(offset_, piece);
+    if (!kind) return tl::unexpected(kind.error());
+    if (*kind == FrameKind::content) return {};
+    ByteReader in(piece);
+    linked_ = {in.u64(), in.u64(), in.u32(), in.u32()};
+    return *kind == FrameKind::linked && link_ && in.ok() ? read_linked(piece) : damaged(at);
+}
+
+Status VersionReader::read_linked(Buffer& piece) {
+    piece.clear();
+    const auto is_sound = linked_.read_piece(*link_, piece);
+    if (!is_sound) return tl::unexpected(is_sound.error());
+    if (*is_sound) return {};
+    return fail(Errc::corrupt,
+                fmt::format("read {}: the version is damaged", payload_link_of(path_)));
 }
 
 Status VersionReader::read_frame(std::uint64_t& offset, FrameKind kind, Buffer& body) const {
+    const std::uint64_t at = offset;
+    const auto found = read_frame(offset, body);
+    if (!found) return tl::unexpected(found.error());
+    return *found == kind ? Status{} : damaged(at);
+}
+
+Result<FrameKind> VersionReader::read_frame(std::uint64_t& offset, Buffer& body) const {
     std::array<std::uint8_t, frame_header_size> bytes{};
     if (const auto got = file_->read(offset, bytes); !got) return tl::unexpected(got.error());
     FrameHeader header;
-    if (!decode_frame_header(bytes.data(), 0, header) || header.kind != kind ||
+    if (!decode_frame_header(bytes.data(), 0, header) ||
         header.payload_length > largest_version_frame ||
         offset + frame_size(header.payload_length) > size_)
         return damaged(offset);
@@ -180,12 +243,20 @@ Status VersionReader::read_frame(std::uint64_t& offset, FrameKind kind, Buffer& 
     if (!got) return tl::unexpected(got.error());
     if (crc32c(body) != header.body_crc) return damaged(offset);
     offset += frame_size(header.payload_length);
-    return {};
+    return header.kind;
 }
 
 tl::unexpected<Error> VersionReader::damaged(std::uint64_t offset) const {
     return fail(Errc::corrupt,
                 fmt::format("read {}: the version is damaged at offset {}", path_, offset));
+}
+
+Status check_version(FileSystem& files, const std::string& path) {
+    const auto reader = VersionReader::open(files, path);
+    Status done = reader.map([](const auto& /*open*/) {});
+    for (Buffer piece; done && !(*reader)->at_end();)
+        done = (*reader)->read(piece);
+    return done;
 }
 
 }  // namespace durability::store

@@ -1,11 +1,12 @@
-// The file of one version: a replaced state of a topic, complete in itself (LOG-FORMAT.md, section
-// 10d). Names, encoding and reading.
+// The file of one version, which is a replaced state of a topic (LOG-FORMAT.md, section 10d).
+// Names, encoding and reading.
 #pragma once
 
 #include "store/api/content_stream.hpp"
 #include "store/api/store_options.hpp"
 #include "store/fs/file_system.hpp"
 #include "store/log/log_format.hpp"
+#include "store/log/stored_payload.hpp"
 
 #include <memory>
 #include <optional>
@@ -27,6 +28,11 @@ struct VersionName {
 [[nodiscard]] std::optional<VersionName> parse_version_name(std::string_view name);
 // Such a name with ".tmp".
 [[nodiscard]] bool is_unfinished_version(std::string_view name);
+// Of the hard link to the segment that has a version's large payload. `version` is a path or a
+// name.
+[[nodiscard]] std::string payload_link_of(std::string_view version);
+// The version of such a link, as if it were not pinned.
+[[nodiscard]] std::optional<VersionName> parse_payload_link(std::string_view name);
 
 // What a version's file says besides the content.
 struct VersionSummary {
@@ -44,7 +50,8 @@ struct VersionSummary {
 };
 
 [[nodiscard]] Buffer encode_version_front(const VersionSummary& summary,
-                                          const TopicDescription& description);
+                                          const TopicDescription& description,
+                                          bool has_link = false);
 
 // A file is its front, a content frame for each piece of the samples, and its end.
 class VersionWriter {
@@ -57,6 +64,8 @@ class VersionWriter {
     [[nodiscard]] bool is_open() const { return file_ != nullptr; }
     [[nodiscard]] std::uint64_t size() const { return size_; }
     [[nodiscard]] Status add(ByteView piece);
+    // Stands for the bytes of a payload in the linked segment.
+    [[nodiscard]] Status add(const StoredPayload& linked);
     // For a summary that is known only after the samples. The size must stay the same.
     [[nodiscard]] Status replace_front(ByteView front);
     // Closes the file, without a sync.
@@ -78,14 +87,20 @@ class VersionReader final : public ContentStream {
                                                                      const std::string& path);
 
     [[nodiscard]] const VersionSummary& summary() const { return summary_; }
-    [[nodiscard]] std::uint64_t file_size() const { return size_; }
+    // With the linked segment.
+    [[nodiscard]] std::uint64_t file_size() const { return size_ + linked_size_; }
     [[nodiscard]] const TopicDescription& description() const override { return description_; }
-    [[nodiscard]] bool at_end() const override { return offset_ >= content_end_; }
+    [[nodiscard]] bool at_end() const override {
+        return offset_ >= content_end_ && linked_.left == 0;
+    }
     [[nodiscard]] Status read(Buffer& piece) override;
 
   private:
-    [[nodiscard]] Status read_front();
+    [[nodiscard]] Status read_front(FileSystem& files);
+    [[nodiscard]] Status open_link(FileSystem& files);
+    [[nodiscard]] Status read_linked(Buffer& piece);
     // Reads the body of the frame at `offset`, and moves `offset` behind the frame.
+    [[nodiscard]] Result<FrameKind> read_frame(std::uint64_t& offset, Buffer& body) const;
     [[nodiscard]] Status read_frame(std::uint64_t& offset, FrameKind kind, Buffer& body) const;
     [[nodiscard]] tl::unexpected<Error> damaged(std::uint64_t offset) const;
 
@@ -94,8 +109,14 @@ class VersionReader final : public ContentStream {
     std::uint64_t size_{0};
     std::uint64_t offset_{file_header_size};
     std::uint64_t content_end_{0};
+    std::shared_ptr<File> link_;  // null in a file of common_format
+    std::uint64_t linked_size_{0};
+    StoredPayload linked_;
     VersionSummary summary_;
     TopicDescription description_;
 };
+
+// Reads all of a version. Errors: those of VersionReader.
+[[nodiscard]] Status check_version(FileSystem& files, const std::string& path);
 
 }  // namespace durability::store

@@ -14,6 +14,8 @@ namespace {
 
 // Each save that waits for its turn holds files open.
 constexpr std::size_t most_waiting_saves = 16;
+// A linked segment may have this much of other samples: an unregister or a dispose.
+constexpr std::uint64_t most_unused_bytes = 256;
 
 }  // namespace
 
@@ -163,6 +165,8 @@ void VersionSaver::enqueue(const std::string& topic,
     const SampleIndex::Entry newest = std::ranges::max(state, {}, &SampleIndex::Entry::arrival);
     const StorageKind storage = storage_of(state);
     save->summary.is_of_crash = is_of_crash(newest);
+    save->first = std::ranges::min(state, {}, &SampleIndex::Entry::arrival);
+    save->first_serial = segments_[save->first.log].serial;
     auto snapshot = snapshot_of(topic, std::move(state));
     if (!snapshot) {
         if (save->done) return save->done(tl::unexpected(snapshot.error()), out);
@@ -287,11 +291,40 @@ void VersionSaver::inherit_summary(Save& save) const {
     }
 }
 
-void VersionSaver::count_wear(const StoredVersion& version) {
+void VersionSaver::count_wear(const Save& save) {
+    const StoredVersion& version = *save.version;
     const std::vector<Group*> groups = groups_of_topic(groups_, version.topic);
     const auto group = std::ranges::find_if(groups, &Group::on_disk);
     if (group != groups.end())
-        (*group)->wear.add(version.file_size + 2 * WearMeter::bytes_per_sync, reporter_.mono());
+        (*group)->wear.add(save.file.size() + 2 * WearMeter::bytes_per_sync, reporter_.mono());
+}
+
+// A pin is a second copy, and so shares no block with the current state.
+const Segment* VersionSaver::linkable_segment(const Save& save) const {
+    const SampleIndex::Entry& first = save.first;
+    const Segment* const segment = segments_.find(first.log);
+    if (save.is_pinned || first.payload_size < large_value || segment == nullptr ||
+        segment->serial != save.first_serial || segments_.is_being_rewritten(first.log))
+        return nullptr;
+    const std::uint64_t size = sample_frame_size(first.flags, first.payload_size);
+    const bool is_durable = segment->storage == StorageKind::disk && !segment->file.patch &&
+                            !segment->file.failed() &&
+                            segment->file.durable() >= first.offset() + size;
+    return is_durable && segment->sample_bytes <= size + most_unused_bytes ? segment : nullptr;
+}
+
+Status VersionSaver::add_linked_payload(Save& save, Snapshot& uncopied, const Segment& segment) {
+    const std::vector<LogId>& logs = groups_[segment.group]->writers[segment.writer].logs;
+    if (segments_.active_of(logs) == save.first.log) segments_.seal(logs);
+    save.linked_bytes = segment.file.size();
+    // The front is copied, so that it has a checksum of its own for those who read no more.
+    Buffer front;
+    const auto payload = uncopied.skip_first_payload(front);
+    if (!payload) return tl::unexpected(payload.error());
+    Status done =
+        save.file.replace_front(encode_version_front(save.summary, uncopied.description(), true));
+    if (done) done = save.file.add(front);
+    return done ? save.file.add(*payload) : done;
 }
 
 Status VersionSaver::begin_file(Save& save) {
@@ -306,8 +339,14 @@ Status VersionSaver::begin_file(Save& save) {
     auto file = create_file(*save.version, save.summary, save.state->description());
     if (!file) return tl::unexpected(file.error());
     save.file = *std::move(file);
-    save.uncopied.emplace(*save.state);
-    return {};
+    save.linked_bytes = 0;
+    Snapshot& uncopied = save.uncopied.emplace(*save.state);
+    const Segment* const segment = linkable_segment(save);
+    // Not every file system has hard links.
+    if (segment == nullptr ||
+        !files_.link(segment->file.path(), payload_link_of(versions_.path_of(*save.version))))
+        return {};
+    return add_linked_payload(save, uncopied, *segment);
 }
 
 std::string VersionSaver::temporary_path(const StoredVersion& version) const {
@@ -317,6 +356,8 @@ std::string VersionSaver::temporary_path(const StoredVersion& version) const {
 void VersionSaver::add_work(SyncWork& job) {
     for (const std::shared_ptr<Save>& save : std::exchange(written_, {})) {
         Chore& chore = job.chores.emplace_back();
+        // The link must be durable before the version that needs it.
+        if (save->linked_bytes > 0) chore.sync_directory(versions_.folder());
         chore.steps.emplace_back([from = temporary_path(*save->version),
                                   to = versions_.path_of(*save->version)](FileSystem& files) {
             const Status synced = sync_file(files, from);
@@ -386,8 +427,8 @@ void VersionSaver::finish(const std::shared_ptr<Save>& shared, const Status& out
         if (save.done) save.done(tl::unexpected(outcome.error()), out);
         return;
     }
-    versions_.set_saved(version, save.summary, save.file.size());
-    count_wear(version);
+    versions_.set_saved(version, save.summary, save.file.size() + save.linked_bytes);
+    count_wear(save);
     reporter_.report(out,
                      EventKind::VersionSaved,
                      {{"topic", version.topic},

@@ -1,6 +1,6 @@
-// Turns a replaced state into a version: compares it with its replacement, copies it in slices, and
-// has a sync job make the file durable. Until then the topic's segments keep the state's frames,
-// also while the disk refuses the version.
+// Turns a replaced state into a version: compares it with its replacement, copies it in slices or
+// links its segment, and has a sync job make the file durable. Until then the topic's segments keep
+// the state's frames, also while the disk refuses the version.
 #pragma once
 
 #include "store/read/fingerprint.hpp"
@@ -100,6 +100,9 @@ class VersionSaver : private VersionSaverParts {
         std::optional<Fingerprint> values{};  // of `state`
         std::optional<Snapshot> uncopied{};   // of `state`, while the file is open
         VersionWriter file{};
+        SampleIndex::Entry first{};     // of `state`
+        std::uint64_t first_serial{0};  // of that sample's segment
+        std::uint64_t linked_bytes{0};  // 0: all of the state is copied
     };
     using Wanted = std::function<bool(const SourceWriter&, const SampleIndex::Entry&)>;
 
@@ -122,7 +125,10 @@ class VersionSaver : private VersionSaverParts {
                                                         const std::set<Guid>& guids) const;
     // A new version takes the place of older ones with its values, and keeps what they knew.
     void inherit_summary(Save& save) const;
-    void count_wear(const StoredVersion& version);
+    void count_wear(const Save& save);
+    // The segment that has the state's first sample and little else, if a version may take it over.
+    [[nodiscard]] const Segment* linkable_segment(const Save& save) const;
+    [[nodiscard]] Status add_linked_payload(Save& save, Snapshot& uncopied, const Segment& segment);
     [[nodiscard]] Status begin_file(Save& save);
     [[nodiscard]] std::string temporary_path(const StoredVersion& version) const;
     [[nodiscard]] bool may_wait(const Save& save, const Error& error) const;

@@ -2,6 +2,7 @@
 
 #include "base/advice.hpp"
 #include "base/crc32c.hpp"
+#include "base/invariant.hpp"
 
 #include <fmt/format.h>
 
@@ -215,21 +216,25 @@ Status Snapshot::begin_large(const Run& run, Buffer& piece) {
     return {};
 }
 
-// The last bytes of a payload are handed out only if its checksum holds.
-Status Snapshot::continue_large(LargePayload& large, Buffer& piece) {
+Status Snapshot::continue_large(StoredPayload& large, Buffer& piece) {
     const Run& run = runs_.front();
     const Source& source = sources_[run.source];
-    const std::size_t at = piece.size();
-    const std::size_t count = std::min(large.left, largest_run);
-    piece.resize(at + count);
-    const auto part = std::span(piece).subspan(at);
-    const auto got = source.file->read(large.offset, part);
-    if (!got) return tl::unexpected(got.error());
-    large = {large.offset + count, large.left - count, crc32c(part, large.crc), large.expected_crc};
-    if (*got < count || (large.left == 0 && large.crc != large.expected_crc))
-        return damaged_frame(source.origin, std::uint64_t{run.offset8} * 8);
+    const auto is_sound = large.read_piece(*source.file, piece);
+    if (!is_sound) return tl::unexpected(is_sound.error());
+    if (!*is_sound) return damaged_frame(source.origin, std::uint64_t{run.offset8} * 8);
     if (large.left == 0) end_run();
     return {};
+}
+
+Result<StoredPayload> Snapshot::skip_first_payload(Buffer& front) {
+    invariant(!large_ && std::uint64_t{runs_.front().size8} * 8 > 2 * StoredPayload::piece_size,
+              "only an unread, large payload is skipped");
+    Status done = begin_large(runs_.front(), front);
+    if (done && large_) done = continue_large(*large_, front);
+    if (!done) return tl::unexpected(done.error());
+    const StoredPayload rest = large_.value_or(StoredPayload{});
+    end_run();
+    return rest;
 }
 
 void Snapshot::end_run() {

@@ -8,6 +8,7 @@
 #include "store/fs/file_system.hpp"
 #include "store/index/sample_index.hpp"
 #include "store/log/log_file.hpp"
+#include "store/log/stored_payload.hpp"
 
 #include <atomic>
 #include <deque>
@@ -46,6 +47,9 @@ class Snapshot final : public ContentStream {
     [[nodiscard]] const TopicDescription& description() const override { return description_; }
     [[nodiscard]] bool at_end() const override { return runs_.empty(); }
     [[nodiscard]] Status read(Buffer& piece) override;
+    // In place of the first read(), if the first sample is a `large_value`: reads its header and
+    // the front of its payload, and returns where the rest of that stands.
+    [[nodiscard]] Result<StoredPayload> skip_first_payload(Buffer& front);
 
   private:
     struct Source {
@@ -62,13 +66,6 @@ class Snapshot final : public ContentStream {
         std::uint32_t offset8{0};
         std::uint32_t size8{0};
     };
-    // The rest of the payload of a frame that is larger than a window.
-    struct LargePayload {
-        std::uint64_t offset{0};
-        std::uint64_t left{0};
-        std::uint32_t crc{0};  // of the body so far
-        std::uint32_t expected_crc{0};
-    };
 
     // `for_each` calls its argument with each entry.
     template <class ForEach>
@@ -82,13 +79,13 @@ class Snapshot final : public ContentStream {
     [[nodiscard]] Result<ByteView> bytes_of(Source& source, std::uint64_t at, std::uint64_t size);
     [[nodiscard]] Status read_run(const Run& run, Buffer& piece);
     [[nodiscard]] Status begin_large(const Run& run, Buffer& piece);
-    [[nodiscard]] Status continue_large(LargePayload& large, Buffer& piece);
+    [[nodiscard]] Status continue_large(StoredPayload& large, Buffer& piece);
     void end_run();
 
     TopicDescription description_;
     std::vector<Source> sources_;
     std::deque<Run> runs_;
-    std::optional<LargePayload> large_;  // of the first run
+    std::optional<StoredPayload> large_;  // of the first run
     std::uint64_t window_size_{0};
 };
 

@@ -110,6 +110,7 @@ class GroupLoader::Sink {
             case FrameKind::unread:
             case FrameKind::version:
             case FrameKind::content:
+            case FrameKind::linked:
             case FrameKind::checkpoint_end:
             case FrameKind::record:
             case FrameKind::record_erased:
@@ -448,7 +449,7 @@ Status GroupLoader::load_log(const FoundLog& log) {
     // Segments are read in order. One of an older format does not grow any more. Nor does an
     // unchecked one, whose quarantine would take the new samples along.
     const SourceWriter& writer = group_.writers[index];
-    if (log.is_buffer || scan->header.version < store_format_version || scan->header.salt == 0 ||
+    if (log.is_buffer || scan->header.version < common_format || scan->header.salt == 0 ||
         has_older_order || sink.has_other_contract || segments_[id].file.patch ||
         segments_[id].file.holds_tail() || segments_[id].is_unchecked)
         segments_.seal(log.is_buffer ? writer.buffers : writer.logs);

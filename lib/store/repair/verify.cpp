@@ -44,6 +44,9 @@ class CheckingSink final : public FrameSink {
             case FrameKind::version:
             case FrameKind::content:
                 return true;
+            case FrameKind::linked:
+                has_link = true;
+                return true;
             case FrameKind::checkpoint_end:
                 has_end = true;
                 return body.size() == 16;
@@ -55,6 +58,7 @@ class CheckingSink final : public FrameSink {
     }
     std::uint64_t samples{0};
     bool has_end{false};  // of a checkpoint or version
+    bool has_link{false};
     Arrival last_arrival{0};
     std::string topic;
 };
@@ -90,7 +94,8 @@ class Verifier {
                 done = walk(one.path, depth - 1);
                 if (done) continue;
             } else if (entry.kind == FileKind::regular) {
-                if (entry.name == layout::lease) continue;
+                // A linked segment is checked with its version.
+                if (entry.name == layout::lease || parse_payload_link(entry.name)) continue;
                 one.role = role_of(entry.name);
                 if (is_read(one.role)) done = scan(one, group, parse_log_name(entry.name));
             }
@@ -160,6 +165,13 @@ class Verifier {
         return one.role == FileRole::records && !scan.header_read;
     }
 
+    void check_linked_payload(FileReport& version) {
+        const Status read = check_version(files_, version.path);
+        if (read || read.error().code == Errc::not_found) return;
+        version.verdict = TailVerdict::damaged;
+        version.reason = read.error().text();
+    }
+
     // `group` is what the name of the folder says, and `name` what that of the file says.
     Status scan(FileReport& one,
                 const std::optional<GroupHash>& group,
@@ -189,6 +201,7 @@ class Verifier {
             one.verdict = TailVerdict::damaged;
             if (one.reason.empty()) one.reason = "the file is incomplete";
         }
+        if (sink.has_link && one.verdict == TailVerdict::clean) check_linked_payload(one);
         one.topic = sink.topic;
         if (!scanned->header_read) return {};
         if (scanned->header.type == FileType::log) one.writer = scanned->header.writer;

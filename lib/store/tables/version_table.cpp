@@ -73,11 +73,18 @@ void VersionTable::load_folder(StorageKind storage, bool is_read_only, Out& out)
         return reporter_.report(
             out, EventKind::CorruptLog, {{"file", path}, {"reason", entries.error().text()}});
     }
+    const auto is_listed = [&](const VersionName& name) {
+        return std::ranges::binary_search(
+            *entries, version_file_name(name), {}, &DirectoryEntry::name);
+    };
     for (const auto& [file, kind] : *entries) {
+        const auto linking = parse_payload_link(file);
+        if (linking && (is_listed(*linking) || is_listed({linking->topic, linking->number, true})))
+            continue;
         const auto name = kind == FileKind::regular ? parse_version_name(file) : std::nullopt;
         if (name) {
             load_file(*name, storage, out);
-        } else if (!is_unfinished_version(file)) {
+        } else if (!linking && !is_unfinished_version(file)) {
             reporter_.report(out, EventKind::ForeignFile, {{"file", join(path, file)}});
         } else if (!is_read_only) {
             std::ignore = files_.remove(join(path, file));
@@ -156,10 +163,7 @@ bool VersionTable::has_given_up(const std::string& topic, Arrival arrival) const
 
 Status VersionTable::verify(const StoredVersion& version) {
     invariant(version.is_saved, "only a complete file is read");
-    const auto reader = VersionReader::open(files_, path_of(version));
-    Status done = reader.map([](const auto& /*open*/) {});
-    for (Buffer piece; done && !(*reader)->at_end();)
-        done = (*reader)->read(piece);
+    Status done = check_version(files_, path_of(version));
     if (!done) note_unreadable(version, done.error());
     return done;
 }
@@ -320,12 +324,19 @@ Status VersionTable::set_pinned(const StoredVersion& version, bool is_pinned) {
     return {};
 }
 
+// The next start removes a link that stays.
+void VersionTable::remove_link(const StoredVersion& version) {
+    if (version.file_size >= large_value || version.is_damaged)
+        std::ignore = files_.remove(payload_link_of(path_of(version)));
+}
+
 void VersionTable::undo(const StoredVersion& version) {
     invariant(!version.is_saved, "a saved version is only removed");
     // After a failed save the file may have either name. The next start removes what stays.
     if (version.name.number != 0) {
         std::ignore = files_.remove(path_of(version) + std::string(layout::temporary_suffix));
         std::ignore = files_.remove(path_of(version));
+        remove_link(version);
     }
     set_size(*locate(version), 0);
 }
@@ -333,6 +344,7 @@ void VersionTable::undo(const StoredVersion& version) {
 Status VersionTable::remove(const StoredVersion& version) {
     if (version.is_saved) {
         if (auto removed = remove_if_present(files_, path_of(version)); !removed) return removed;
+        remove_link(version);
         set_size(*locate(version), 0);
     } else {
         end_saving(version.topic);

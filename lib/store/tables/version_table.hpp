@@ -43,7 +43,7 @@ struct StoredVersion {
     // The periods of the topic's contract; a version does not outlive them.
     Duration max_age{infinite_duration};
     Duration cleanup_delay{infinite_duration};
-    std::uint64_t file_size{0};  // an upper bound until the file is saved
+    std::uint64_t file_size{0};  // with its linked segment; an upper bound until it is saved
     bool is_saved{false};        // the file is complete, and on disk also durable
     bool is_damaged{false};      // the file cannot be used; maybe only its name and size are known
     bool is_corrupt{false};      // damaged in its bytes, and not merely unreadable
@@ -143,6 +143,7 @@ class VersionTable {
     // Leaves no number to both a version on disk and one in memory.
     void resolve_clashes(Versions& versions, bool is_read_only);
     [[nodiscard]] Versions::iterator locate(const StoredVersion& version);
+    void remove_link(const StoredVersion& version);
     void end_saving(const std::string& topic);
     void set_damaged(StoredVersion& version, const Error& error, Out& out);
     void set_size(StoredVersion& version, std::uint64_t size);

@@ -24,16 +24,26 @@ Buffer segment_front(const Group& group,
     return front;
 }
 
+bool SegmentWriter::is_full(const Group& group, const Segment& segment, std::uint64_t size) const {
+    // One that repeats older ones goes on until these are synced: the next would repeat it all
+    // again.
+    if (segment.file.failed() || !segment.copies.empty()) return false;
+    const std::uint64_t end = segment.file.end();
+    if (!group.on_disk()) return end + size >= segment_bytes(group);
+    // The next segment would repeat what is not synced, which only a sample is worth.
+    if (end - segment.file.safe() >= large_value) return size > 0 && end >= segment_bytes(group);
+    if (end >= segment_bytes(group)) return true;
+    if (size < large_value || segment.sample_bytes == 0 || group.meta.key.keyed) return false;
+    const Contract contract = group.writers[segment.writer].policies.contract(group.meta);
+    return contract.history == ContractHistory::keep_last && contract.depth == 1;
+}
+
 LogId SegmentWriter::active_segment(Group& group, WriterIndex index, Out& out, std::uint64_t size) {
     SourceWriter& writer = group.writers[index];
     if (const auto active = segments_.active_of(writer.logs)) {
         const LogId id = *active;
         const Segment& segment = segments_[id];
-        // One that repeats older ones goes on until these are synced: the next would repeat it all
-        // again.
-        const std::uint64_t end = segment.file.end() + (group.on_disk() ? 0 : size);
-        if (segment.file.failed() || end < segment_bytes(group) || !segment.copies.empty())
-            return id;
+        if (!is_full(group, segment, size)) return id;
         // What the next one's marks speak about is in a file.
         flush(out);
         if (segment.file.failed()) return id;

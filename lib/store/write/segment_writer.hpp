@@ -59,6 +59,10 @@ class SegmentWriter : private SegmentWriterParts {
     void check_invariants() const;
 
   private:
+    // Whether the next frame starts a new segment. `size` is that of a sample's frame, or else 0.
+    [[nodiscard]] bool is_full(const Group& group,
+                               const Segment& segment,
+                               std::uint64_t size) const;
     // Begins a new segment if necessary.
     [[nodiscard]] LogId active_segment(Group& group,
                                        WriterIndex index,
