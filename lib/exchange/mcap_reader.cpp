@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 namespace durability::exchange {
 namespace {
@@ -58,6 +59,8 @@ Result<std::optional<Record>> McapReader::next_record() {
         Status done = input().skip(std::exchange(unread_, 0));
         if (done && chunk_.offset() && chunk_.records().remaining() == 0 && !chunk_.is_cut())
             done = chunk_.close();
+        while (done && !chunk_.offset() && left_out_.contains(file_.position()))
+            file_.open(left_out_.at(file_.position()), source_.size());
         if (done) done = read_prefix();
         if (!done) return tl::unexpected(done.error());
         const auto is_wanted = read_record();
@@ -65,6 +68,71 @@ Result<std::optional<Record>> McapReader::next_record() {
         if (*is_wanted) return std::optional(record_);
     }
     return std::optional<Record>();
+}
+
+std::vector<IndexedChunk> McapReader::leave_out_chunks(
+    const std::function<bool(const Channel&)>& is_wanted) {
+    McapReader summary(source_, limits_);
+    std::set<std::uint16_t> wanted;
+    if (!summary.read_summary()) return {};
+    for (const auto& [id, channel] : summary.channels_) {
+        if (is_wanted(channel)) wanted.insert(id);
+    }
+    if (wanted.empty() || summary.chunks_.empty()) return {};
+    // A chunk that is left out may define a channel of later ones.
+    const auto is_described = [&](const IndexedChunk& chunk) {
+        return !chunk.channels.empty() &&
+               std::ranges::all_of(chunk.channels, [&](std::uint16_t id) {
+                   return summary.channels_.contains(id);
+               });
+    };
+    std::vector<IndexedChunk>& chunks = summary.chunks_;
+    if (!std::ranges::all_of(chunks, is_described)) return {};
+    chunks.erase(std::ranges::min_element(chunks, {}, &IndexedChunk::offset));
+    std::erase_if(chunks, [&](const IndexedChunk& chunk) {
+        return std::ranges::any_of(chunk.channels,
+                                   [&](std::uint16_t id) { return wanted.contains(id); });
+    });
+    for (const IndexedChunk& chunk : chunks)
+        left_out_[chunk.offset] = chunk.end;
+    schemas_ = std::move(summary.schemas_);
+    channels_ = std::move(summary.channels_);
+    return std::move(chunks);
+}
+
+bool McapReader::read_summary() {
+    constexpr std::uint64_t tail = footer_size + mcap_magic.size();
+    constexpr std::uint64_t data_end_size = record_prefix_size + 4;
+    if (source_.size() < tail) return false;
+    file_.open(source_.size() - tail, source_.size());
+    ByteReader footer(file_.take(footer_size).value_or(ByteView{}));
+    summary_start_ = footer.u64();
+    footer.skip(8);
+    if (footer.u32() == 0 || summary_start_ < data_end_size || summary_start_ > source_.size())
+        return false;
+    file_.open(summary_start_ - data_end_size, source_.size());
+    ByteReader data_end(file_.take(data_end_size).value_or(ByteView{}));
+    if (Opcode{data_end.u8()} != Opcode::data_end || data_end.u64() != 4 || data_end.u32() != 0)
+        return false;
+    file_.restart_crc();
+    section_ = Section::summary;
+    pass_ = Pass::summary;
+    return next_record().has_value();
+}
+
+Status McapReader::read_chunk_index() {
+    const auto bytes = content();
+    if (!bytes) return tl::unexpected(bytes.error());
+    ByteReader fields(*bytes);
+    IndexedChunk chunk{fields.u64(), fields.u64(), fields.u64()};
+    chunk.end = chunk.offset + fields.u64();
+    for (ByteReader map(fields.take(fields.u32())); map.ok() && map.remaining() > 0; map.skip(8))
+        chunk.channels.push_back(map.u16());
+    chunk.end += fields.u64();
+    if (!fields.ok() || chunk.end <= chunk.offset || chunk.end > summary_start_)
+        return bad_record("a chunk index is malformed");
+    chunks_.push_back(std::move(chunk));
+    return {};
 }
 
 Result<ByteView> McapReader::content() {
@@ -217,6 +285,8 @@ Status McapReader::read_in_summary() {
             return read_schema();
         case Opcode::channel:
             return read_channel();
+        case Opcode::chunk_index:
+            return pass_ == Pass::summary ? read_chunk_index() : Status{};
         case Opcode::statistics:
             return read_statistics();
         case Opcode::footer:
@@ -344,7 +414,7 @@ Status McapReader::read_statistics() {
     const std::uint64_t count = fields.u64();
     if (!fields.ok()) return bad_record("the statistics are malformed");
     // In a file without checksums, only this shows that a damaged opcode hides a chunk.
-    if (count == message_count_ || pass_ == Pass::outline) return {};
+    if (count == message_count_ || pass_ != Pass::whole || !left_out_.empty()) return {};
     return bad_record(fmt::format(
         "the statistics count {}, but the file has {}", counted(count, "message"), message_count_));
 }

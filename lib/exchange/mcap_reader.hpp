@@ -1,5 +1,6 @@
 // Reads an MCAP file front to back and checks its structure and every checksum that it has. It
-// needs no index. Memory is bounded by the largest record whose content is asked for.
+// needs no index, but can use one to leave out chunks. Memory is bounded by the largest record
+// whose content is asked for.
 #pragma once
 
 #include "exchange/buffered_input.hpp"
@@ -9,9 +10,11 @@
 
 #include <compare>
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <map>
 #include <optional>
+#include <vector>
 
 namespace durability::exchange {
 
@@ -42,6 +45,15 @@ struct Record {
     MessageHeader message;
 };
 
+// A chunk with its message indexes, as the summary describes it.
+struct IndexedChunk {
+    std::uint64_t first_time{0};  // log times
+    std::uint64_t last_time{0};
+    std::uint64_t offset{0};
+    std::uint64_t end{0};
+    std::vector<std::uint16_t> channels{};  // empty: not known
+};
+
 // Errors: corrupt (with the offset), and those of the source. After an error the reader is
 // unusable. A chunk's CRC is checked after its last record, so nothing that was read is certain
 // before next() has reported the end.
@@ -52,6 +64,12 @@ class McapReader {
     // Before the first next(): chunks are passed over until rewind(). Only the CRC of the data
     // section then covers them, so a file without one counts as damaged.
     void skip_chunks() { pass_ = Pass::outline; }
+
+    // Before the first next(): leaves out the chunks behind the first one that have no wanted
+    // topic, and returns them. It leaves out none if no topic is wanted, if the summary is missing
+    // or has no valid CRC, or if the data section has a CRC.
+    std::vector<IndexedChunk> leave_out_chunks(
+        const std::function<bool(const Channel&)>& is_wanted);
 
     // Before the first next(): a file that ends early, or in zeros, is read up to its last whole
     // message, also inside a chunk.
@@ -88,6 +106,7 @@ class McapReader {
     enum class Pass : std::uint8_t {
         whole,
         outline,  // without the content of chunks
+        summary,  // in read_summary()
         repeated  // after rewind()
     };
     [[nodiscard]] BufferedInput& input() { return chunk_.offset() ? chunk_.records() : file_; }
@@ -113,6 +132,9 @@ class McapReader {
     Status read_attachment();
     Status read_data_end();
     Status read_statistics();
+    Status read_chunk_index();
+    // Reads nothing but the summary. False: that cannot be relied on.
+    [[nodiscard]] bool read_summary();
     Status read_footer();
     Status seek(const Place& place);
 
@@ -132,6 +154,8 @@ class McapReader {
     std::uint64_t attachment_count_{0};
     std::uint64_t catalog_size_{0};
     std::uint64_t total_size_{0};
+    std::vector<IndexedChunk> chunks_;                 // read by read_summary()
+    std::map<std::uint64_t, std::uint64_t> left_out_;  // from an offset to an end
     std::map<std::uint16_t, Schema> schemas_;
     std::map<std::uint16_t, Channel> channels_;
 };

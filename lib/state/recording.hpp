@@ -23,6 +23,9 @@ enum class MapLoader : std::uint8_t {
 struct RecordingOptions {
     // The wanted moment of a recording that begins at `start`. Empty: its end.
     std::function<std::optional<WallTime>(WallTime start)> moment{};
+    // By DDS name. Other topics may be incomplete or missing in the recording. Empty: all are
+    // wanted.
+    std::function<bool(const std::string& topic)> is_wanted{};
     // Words a time for an error.
     std::function<std::string(WallTime)> time_text{};
     // Hears how far a file has been checked. May be empty.
@@ -48,7 +51,7 @@ struct RecordingCut {
     std::optional<WallTime> last_message{};  // the log time of the newest whole one
 };
 
-// All its files were checked for damage. It has no versions.
+// What it needs of its files was checked for damage. It has no versions.
 class Recording : public StateSource {
   public:
     // The moment of the state.

@@ -22,8 +22,9 @@ using Payloads = std::vector<Buffer>;
 constexpr std::uint64_t one_second = 1'000'000'000;
 constexpr const char* string_type = "std_msgs/msg/String";
 
-Result<std::unique_ptr<Recording>> opened(const std::string& path, const std::string& at = "") {
-    RecordingOptions options;
+Result<std::unique_ptr<Recording>> opened(const std::string& path,
+                                          const std::string& at = "",
+                                          RecordingOptions options = {}) {
     options.time_text = [](WallTime time) {
         return std::to_string(time.time_since_epoch().count());
     };
@@ -74,13 +75,48 @@ TEST_CASE("a moment is a time of the recording") {
         CHECK_FALSE(parse_moment(wrong, start).has_value());
 }
 
+TEST_CASE("of an indexed bag, only the chunks of wanted topics are read") {
+    ForeignMcap bag;
+    const std::uint16_t scan = bag.channel("/scan", string_type, offering("2"));
+    std::uint16_t map = 0;
+    std::size_t in_left_out_chunk = 0;
+    for (std::uint64_t second = 10; second < 20; ++second) {
+        if (second == 11) map = bag.channel("/map", string_type, offering("1"));
+        if (second == 13 || second == 16)
+            bag.message(map, second * one_second, string_message(std::to_string(second)));
+        bag.message(scan, second * one_second, string_message(std::string(1'000, 's')));
+        if (second == 15) in_left_out_chunk = bag.size() + 500;
+        bag.chunk("");
+    }
+    Buffer file = bag.finish_indexed();
+    const test::ScratchFolder folder;
+    const auto open = [&](const std::string& at, const std::string& wanted) {
+        return opened(folder.write("a.mcap", test::text_of(file)),
+                      at,
+                      {.is_wanted = [=](const std::string& topic) { return topic == wanted; }});
+    };
+    const auto map_at = [&](const std::string& at) {
+        const auto recording = open(at, "rt/map").value();
+        return std::pair(recording->moment().time_since_epoch().count() / std::int64_t{one_second},
+                         test::Content(*recording->content("rt/map", 0).value()).payloads());
+    };
+    file.at(in_left_out_chunk) ^= 1U;
+    CHECK(map_at("") == std::pair(std::int64_t{19}, Payloads{string_message("16")}));
+    CHECK(map_at("+5s") == std::pair(std::int64_t{15}, Payloads{string_message("13")}));
+    CHECK_FALSE(open("", "rt/scan"));
+    CHECK_FALSE(open("", "rt/unknown"));
+    // A damaged index could hide the newest map.
+    file.at(in_left_out_chunk) ^= 1U;
+    file.at(file.size() - 100) ^= 1U;
+    CHECK_FALSE(open("", "rt/map"));
+}
+
 TEST_CASE("only latched application topics of a bag are taken by default") {
     ForeignMcap bag;
     const auto add = [&](const std::string& topic,
-                         exchange::StringMap metadata,
+                         const exchange::StringMap& metadata,
                          const std::string& encoding = "cdr") {
-        bag.message(
-            bag.channel(topic, string_type, std::move(metadata), encoding), 1, string_message("x"));
+        bag.message(bag.channel(topic, string_type, metadata, encoding), 1, string_message("x"));
     };
     add("/map", offering("1"));
     add("relative", offering("transient_local"));

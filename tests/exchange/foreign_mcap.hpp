@@ -1,4 +1,4 @@
-// MCAP files as other recorders write them: without summary, and with or without chunks.
+// MCAP files as other recorders write them: with or without chunks and summary.
 #pragma once
 
 #include "exchange/crc32.hpp"
@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include <set>
 #include <string>
 
 #include <lz4frame.h>
@@ -24,16 +25,20 @@ class ForeignMcap {
     // Ids count from 0.
     std::uint16_t channel(const std::string& topic,
                           const std::string& type,
-                          exchange::StringMap metadata = {},
+                          const exchange::StringMap& metadata = {},
                           const std::string& encoding = "cdr") {
         const std::uint16_t id = channels_++;
-        exchange::append_record(records, channels_, exchange::Schema{type, "ros2msg", ""});
-        exchange::append_record(
-            records, id, exchange::Channel{channels_, topic, encoding, std::move(metadata)});
+        for (Buffer* const out : {&records, &summary_}) {
+            exchange::append_record(*out, channels_, exchange::Schema{type, "ros2msg", ""});
+            exchange::append_record(
+                *out, id, exchange::Channel{channels_, topic, encoding, metadata});
+        }
         return id;
     }
 
     void message(std::uint16_t channel, std::uint64_t log_time, ByteView data) {
+        pending_channels_.insert(channel);
+        pending_times_.insert(log_time);
         exchange::append_record(records, exchange::Opcode::message, [&](ByteWriter& out) {
             out.u16(channel);
             out.u32(0);
@@ -51,6 +56,7 @@ class ForeignMcap {
             data.resize(::LZ4F_compressFrame(
                 data.data(), data.size(), records.data(), records.size(), nullptr));
         }
+        const std::size_t offset = file_.size();
         exchange::append_record(file_, exchange::Opcode::chunk, [&](ByteWriter& out) {
             out.zeros(8 + 8);
             out.i64(std::ssize(records) + lie);
@@ -60,6 +66,7 @@ class ForeignMcap {
             out.bytes(data);
         });
         records.clear();
+        if (!pending_times_.empty()) index_chunk(offset);
     }
 
     // The offset of the next chunk or pending record.
@@ -77,10 +84,46 @@ class ForeignMcap {
         return file;
     }
 
+    // With a chunk index, as rosbag2 writes it. All messages must be in chunks.
+    [[nodiscard]] Buffer finish_indexed() const {
+        Buffer file = file_;
+        exchange::append_record(
+            file, exchange::Opcode::data_end, [](ByteWriter& out) { out.u32(0); });
+        const std::size_t summary_start = file.size();
+        ByteWriter out(file);
+        out.bytes(summary_);
+        exchange::put_prefix(out, exchange::Opcode::footer, exchange::footer_size);
+        out.u64(summary_start);
+        out.u64(0);
+        out.u32(exchange::crc32(ByteView(file).subspan(summary_start)));
+        out.bytes(exchange::mcap_magic);
+        return file;
+    }
+
     Buffer records;  // not yet in a chunk
 
   private:
+    void index_chunk(std::size_t offset) {
+        exchange::append_record(summary_, exchange::Opcode::chunk_index, [&](ByteWriter& out) {
+            out.u64(*pending_times_.begin());
+            out.u64(*pending_times_.rbegin());
+            out.u64(offset);
+            out.u64(file_.size() - offset);
+            out.u32(static_cast<std::uint32_t>(10 * pending_channels_.size()));
+            for (const std::uint16_t channel : pending_channels_) {
+                out.u16(channel);
+                out.u64(file_.size());
+            }
+            out.zeros(8 + 4 + 8 + 8);
+        });
+        pending_channels_.clear();
+        pending_times_.clear();
+    }
+
     Buffer file_;
+    Buffer summary_;
+    std::set<std::uint16_t> pending_channels_;
+    std::set<std::uint64_t> pending_times_;
     std::uint16_t channels_{0};
 };
 

@@ -4,6 +4,7 @@
 #include "exchange/mcap_reader.hpp"
 #include "model/group.hpp"
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -34,6 +35,12 @@ class BagFile {
   public:
     virtual ~BagFile() = default;
 
+    // Before the first next(), which may then pass over messages of other topics. Returns the
+    // earliest and the latest log time of each part that it passes over.
+    [[nodiscard]] virtual std::vector<std::uint64_t> narrow(
+        const std::function<bool(const std::string& topic)>& /*is_wanted*/) {
+        return {};
+    }
     // Null after the last whole message. The entry is valid until the next call.
     [[nodiscard]] virtual Result<const BagEntry*> next() = 0;
     // Of the entry that next() gave, at most once. Valid until the next call, as is the next one.

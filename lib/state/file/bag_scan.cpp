@@ -95,6 +95,13 @@ BagScan::Candidates& BagScan::candidates_of(const BagChannel& channel) {
 }
 
 Status BagScan::add_file(const std::shared_ptr<BagFile>& file) {
+    if (options_.is_wanted) {
+        const auto is_wanted = [&](const std::string& name) {
+            return std::ranges::any_of(possible_topics(name), options_.is_wanted);
+        };
+        for (const std::uint64_t time : file->narrow(is_wanted))
+            note_time(time);
+    }
     std::map<const BagChannel*, Candidates*> by_channel;
     while (true) {
         const auto entry = file->next();
@@ -118,6 +125,11 @@ void BagScan::end_at_cut(const std::string& file, std::uint64_t offset) {
     cut_ = {file, offset, until_ ? std::optional(wall_time_of(last_time_)) : std::nullopt};
 }
 
+void BagScan::note_time(std::uint64_t log_time) {
+    first_time_ = std::min(first_time_, log_time);
+    last_time_ = std::max(last_time_, log_time);
+}
+
 Status BagScan::add_message(const std::shared_ptr<BagFile>& file,
                             Candidates& candidates,
                             const BagEntry& entry) {
@@ -127,8 +139,7 @@ Status BagScan::add_message(const std::shared_ptr<BagFile>& file,
         until_ = moment ? static_cast<std::uint64_t>(moment->time_since_epoch().count())
                         : std::numeric_limits<std::uint64_t>::max();
     }
-    first_time_ = std::min(first_time_, time);
-    last_time_ = std::max(last_time_, time);
+    note_time(time);
     if (time > *until_) return {};
 
     ++candidates.stream.recorded;

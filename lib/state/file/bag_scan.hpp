@@ -75,6 +75,7 @@ class BagScan {
     };
 
     Candidates& candidates_of(const BagChannel& channel);
+    void note_time(std::uint64_t log_time);
     Status add_message(const std::shared_ptr<BagFile>& file,
                        Candidates& candidates,
                        const BagEntry& entry);

@@ -19,6 +19,14 @@ class McapBagFile final : public BagFile {
   public:
     explicit McapBagFile(std::shared_ptr<exchange::Source> source) : source_(std::move(source)) {}
 
+    std::vector<std::uint64_t> narrow(
+        const std::function<bool(const std::string&)>& is_wanted) override {
+        std::vector<std::uint64_t> times;
+        for (const exchange::IndexedChunk& chunk : reader().leave_out_chunks(
+                 [&](const exchange::Channel& channel) { return is_wanted(channel.topic); }))
+            times.insert(times.end(), {chunk.first_time, chunk.last_time});
+        return times;
+    }
     Result<const BagEntry*> next() override {
         while (true) {
             const auto next = reader().next();

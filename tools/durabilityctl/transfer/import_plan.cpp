@@ -93,6 +93,8 @@ state::RecordingOptions recording_options(const Arguments& arguments,
     options.map_loader = choice.loader;
     options.map_loader_reason = choice.reason;
     options.largest_message = limits.sample_size;
+    if (!arguments.topics.empty())
+        options.is_wanted = std::bind_front(may_select, arguments.topics);
     // A map has no topic of its own, so --topic names it.
     if (arguments.topics.size() == 1) {
         const std::string& typed = arguments.topics.front();

@@ -58,6 +58,13 @@ Result<std::vector<Chosen>> choose_topics(std::span<const std::string> operands,
     return chosen;
 }
 
+bool may_select(std::span<const std::string> operands, const std::string& topic) {
+    std::vector chosen{Chosen::no};
+    return std::ranges::any_of(operands, [&](const std::string& operand) {
+        return mark_chosen(operand, {&topic, 1}, chosen);
+    });
+}
+
 std::string how_to_name(const std::string& topic) {
     return "; to include it, add --topic " + shell_word(ros_topic_of_dds(topic).value_or(topic));
 }

@@ -25,5 +25,7 @@ enum class Chosen : std::uint8_t {
 
 // "; to include it, add --topic /map"
 [[nodiscard]] std::string how_to_name(const std::string& topic);
+// Whether one of the operands selects the topic if there is no other.
+[[nodiscard]] bool may_select(std::span<const std::string> operands, const std::string& topic);
 
 }  // namespace durability::ctl
