@@ -90,8 +90,8 @@ static inline void durability_detail_mute_subscriber(dds_entity_t participant) {
     dds_delete_listener(listener);
 }
 
-// A reader of a built-in topic that calls none of the application's listeners.
-static inline dds_entity_t durability_detail_watch(dds_entity_t endpoint, dds_entity_t topic) {
+// A reader of DCPSSubscription that calls none of the application's listeners.
+static inline dds_entity_t durability_detail_watch(dds_entity_t endpoint, dds_durability_kind_t durability) {
     const dds_entity_t participant = dds_get_participant(endpoint);
     durability_detail_mute_subscriber(participant);
     dds_listener_t* const listener = dds_create_listener(NULL);
@@ -100,7 +100,8 @@ static inline dds_entity_t durability_detail_watch(dds_entity_t endpoint, dds_en
     dds_lset_liveliness_changed(listener, durability_detail_ignore_liveliness);
     dds_qos_t* const qos = dds_create_qos();
     dds_qset_history(qos, DDS_HISTORY_KEEP_ALL, 0);
-    const dds_entity_t reader = dds_create_reader(participant, topic, qos, listener);
+    dds_qset_durability(qos, durability);
+    const dds_entity_t reader = dds_create_reader(participant, DDS_BUILTIN_TOPIC_DCPSSUBSCRIPTION, qos, listener);
     dds_delete_qos(qos);
     dds_delete_listener(listener);
     return reader;
@@ -154,7 +155,7 @@ static inline dds_return_t durability_service_init(durability_service* service,
         dds_qget_ownership(qos, &ownership);
         service->is_exclusive = ownership == DDS_OWNERSHIP_EXCLUSIVE;
         if (service->may_ask) durability_detail_ask(writer, DURABILITY_WRITER_MARK, 0, NULL);
-        service->discovery = durability_detail_watch(writer, DDS_BUILTIN_TOPIC_DCPSSUBSCRIPTION);
+        service->discovery = durability_detail_watch(writer, DDS_DURABILITY_TRANSIENT_LOCAL);
     }
     dds_delete_qos(qos);
     return service->discovery < 0 ? service->discovery : DDS_RETCODE_OK;
@@ -423,12 +424,15 @@ static inline dds_return_t durability_wait_for_history(dds_entity_t reader,
     const bool is_usable = dds_get_subscriber(reader) > 0 && dds_get_guid(reader, &guid) == 0 &&
                            dds_get_qos(reader, qos) == 0 && durability_detail_is_durable(qos);
     dds_delete_qos(qos);
-    const uint64_t question =
-        is_usable ? durability_detail_ask(reader, DURABILITY_READER_MARK, 1, NULL) : 0;
-    if (question == 0) return DDS_RETCODE_BAD_PARAMETER;
-    const dds_entity_t discovery =
-        durability_detail_watch(reader, DDS_BUILTIN_TOPIC_DCPSSUBSCRIPTION);
+    if (!is_usable) return DDS_RETCODE_BAD_PARAMETER;
+    // VOLATILE, because a copy of every known reader would make many waits quadratic.
+    const dds_entity_t discovery = durability_detail_watch(reader, DDS_DURABILITY_VOLATILE);
     if (discovery < 0) return discovery;
+    const uint64_t question = durability_detail_ask(reader, DURABILITY_READER_MARK, 1, NULL);
+    if (question == 0) {
+        dds_delete(discovery);
+        return DDS_RETCODE_BAD_PARAMETER;
+    }
     durability_detail_answer answer = DURABILITY_DETAIL_NO_ANSWER;
     for (bool is_last = false; answer == DURABILITY_DETAIL_NO_ANSWER && !is_last;) {
         dds_sleepfor(DDS_MSECS(2));
