@@ -131,7 +131,8 @@ class App final : public ProcessControl {
     void on_request(const control::Request& request, const ControlServer::Answer& answer);
     void report_dropped_log_lines();
     std::vector<std::string> pending_options() override;
-    void with_status(std::function<void(ServiceStatus)> done) override;
+    void with_status(const std::vector<std::string>& topics,
+                     std::function<void(ServiceStatus)> done) override;
     void with_metrics(control::MetricsFormat format,
                       std::function<void(std::string)> done) override;
     void run_beside_loop(std::function<void()> work) override {
@@ -252,8 +253,9 @@ std::vector<std::string> App::pending_options() {
     return pending_restart_.options(sources_of(options_), loaded_.config);
 }
 
-void App::with_status(std::function<void(ServiceStatus)> done) {
-    runtime_->status([this, done = std::move(done)](ServiceStatus status) {
+void App::with_status(const std::vector<std::string>& topics,
+                      std::function<void(ServiceStatus)> done) {
+    runtime_->status(topics, [this, done = std::move(done)](ServiceStatus status) {
         status.rules_directory = sources_of(options_).conf_d;
         status.domains_origin = loaded_.origin("domains");
         status.log_lines_dropped = log_output_.dropped();
@@ -262,7 +264,7 @@ void App::with_status(std::function<void(ServiceStatus)> done) {
 }
 
 void App::with_metrics(control::MetricsFormat format, std::function<void(std::string)> done) {
-    with_status([this, format, done = std::move(done)](const ServiceStatus& status) {
+    with_status({}, [this, format, done = std::move(done)](const ServiceStatus& status) {
         done(control::metrics_text(status, counters_, format));
     });
 }

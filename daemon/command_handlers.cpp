@@ -31,9 +31,11 @@ class CommandHandlers final : public control::Handlers {
     // --- the process
 
     void status(const Request& request, Respond<ServiceStatus> respond) override {
+        std::vector<std::string> topics;
+        if (!request.topic.empty()) topics = possible_topics(request.topic);
         process_.with_status(
-            [&process = process_, respond, topic = request.topic](ServiceStatus snapshot) {
-                if (!topic.empty()) control::keep_rows_of(possible_topics(topic), snapshot);
+            topics, [&process = process_, respond, topics](ServiceStatus snapshot) {
+                if (!topics.empty()) control::keep_rows_of(topics, snapshot);
                 snapshot.restart_pending = process.pending_options();
                 // The JSON of thousands of topics would keep the loop from the protocol for too
                 // long.

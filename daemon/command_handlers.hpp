@@ -19,7 +19,9 @@ class ProcessControl {
   public:
     virtual ~ProcessControl() = default;
 
-    virtual void with_status(std::function<void(ServiceStatus)> done) = 0;
+    // The rows of other topics than `topics` may be left out, unless that is empty.
+    virtual void with_status(const std::vector<std::string>& topics,
+                             std::function<void(ServiceStatus)> done) = 0;
     virtual void with_metrics(control::MetricsFormat format,
                               std::function<void(std::string)> done) = 0;
     virtual void run_beside_loop(std::function<void()> work) = 0;

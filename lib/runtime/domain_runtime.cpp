@@ -261,7 +261,7 @@ void DomainRuntime::note(const store::LoadProgress& load) {
     progress_(fmt::format("domain {}: {} of {} topics read", domain_, load.loaded, load.groups));
     if (load.loaded < load.groups) return;
     // Requests fall back on last_status_ when the disk is slow, so it must be filled before Ready.
-    requests_.status([this](Result<store::StoreStatus> status) {
+    requests_.status({}, [this](Result<store::StoreStatus> status) {
         if (status) last_status_ = *std::move(status);
         loading_ = false;
     });

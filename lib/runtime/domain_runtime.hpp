@@ -36,6 +36,10 @@ namespace durability::runtime {
 
 class DomainRuntime {
   public:
+    // Those that a report is about. Empty: all.
+    using Topics = std::vector<std::string>;
+    using Report = std::function<void(const service::DomainSnapshot&)>;
+
     // What the domains of a process share; all of it outlives them. The last two may be needed
     // longer, by a store thread that waits for its disk.
     struct Shared {
@@ -80,7 +84,7 @@ class DomainRuntime {
     void sweep();
     // Called when the store has answered; when it does not within a second, with the last known
     // figures.
-    void status(std::function<void(DomainStatus)> done);
+    void status(const Topics& topics, std::function<void(DomainStatus)> done);
     // A few sums, for a line; not called while the store does not answer.
     void summary(std::function<void(Summary)> done);
     [[nodiscard]] std::uint64_t activity() const { return service_->activity(); }
@@ -105,12 +109,10 @@ class DomainRuntime {
         change(*service_);
         turn();
     }
-    // Calls `done` when the store has updated the figures of snapshot(), or after a second.
-    void with_store_status(std::function<void()> done);
+    // Calls `report` when the store has given its figures, or after a second with earlier ones.
+    void with_store_status(const Topics& topics, Report report);
     // The same after a probe, so that a report shows a crash before the lease does.
-    void with_probed_status(std::function<void()> done);
-    // Valid until the next turn of the loop.
-    [[nodiscard]] service::DomainSnapshot snapshot() const;
+    void with_probed_status(const Topics& topics, Report report);
 
     // Topics served at run time (domain_topics.cpp): see DomainService.
     void describe_type(const std::string& topic, service::TypeGiven given);

@@ -117,13 +117,14 @@ Result<InstanceList> ListInstances::conclude(Outcome sum) const {
 }
 
 void Explain::run(DomainRuntime& domain, const Done<Outcome>& done) const {
-    domain.with_probed_status([&domain, name = topic, done] {
-        Explanation explanation;
-        explanation.topics.push_back(service::explain_topic(domain.snapshot(), name));
-        if (explanation.topics.front().is_unknown())
-            explanation.near = service::topics_like(domain.service().view(), name);
-        done(std::move(explanation));
-    });
+    domain.with_probed_status(
+        {topic}, [name = topic, done](const service::DomainSnapshot& snapshot) {
+            Explanation explanation;
+            explanation.topics.push_back(service::explain_topic(snapshot, name));
+            if (explanation.topics.front().is_unknown())
+                explanation.near = service::topics_like(snapshot, name);
+            done(std::move(explanation));
+        });
 }
 
 Result<Explanation> Explain::conclude(Outcome sum) const {
@@ -139,13 +140,14 @@ Result<Explanation> Explain::conclude(Outcome sum) const {
 }
 
 void Show::run(DomainRuntime& domain, const Done<Outcome>& done) const {
-    domain.with_store_status([&domain, name = topic, done] {
-        Shown shown;
-        shown.topics.push_back(service::show_topic(domain.snapshot(), name));
-        if (shown.topics.front().groups.empty())
-            shown.near = service::topics_like(domain.service().view(), name);
-        done(std::move(shown));
-    });
+    domain.with_store_status({topic},
+                             [name = topic, done](const service::DomainSnapshot& snapshot) {
+                                 Shown shown;
+                                 shown.topics.push_back(service::show_topic(snapshot, name));
+                                 if (shown.topics.front().groups.empty())
+                                     shown.near = service::topics_like(snapshot, name);
+                                 done(std::move(shown));
+                             });
 }
 
 Result<Shown> Show::conclude(Outcome sum) const {

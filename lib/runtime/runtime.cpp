@@ -280,7 +280,8 @@ Result<std::vector<DomainRuntime*>> Runtime::chosen(std::optional<std::uint32_t>
             "domain {}: this daemon serves domain {}", *domain, fmt::join(config().domains, ", ")));
 }
 
-void Runtime::status(std::function<void(ServiceStatus)> done) {
+void Runtime::status(const std::vector<std::string>& topics,
+                     std::function<void(ServiceStatus)> done) {
     ServiceStatus status;
     status.version = version();
     status.pid = ::getpid();
@@ -299,7 +300,7 @@ void Runtime::status(std::function<void(ServiceStatus)> done) {
     }
     gather<DomainStatus>(
         impl_->domains,
-        [](DomainRuntime& domain, auto answer) { domain.status(std::move(answer)); },
+        [&topics](DomainRuntime& domain, auto answer) { domain.status(topics, std::move(answer)); },
         [status = std::move(status),
          done = std::move(done)](std::vector<DomainStatus> all) mutable {
             status.domains = std::move(all);

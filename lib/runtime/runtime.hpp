@@ -68,7 +68,7 @@ class Runtime {
     [[nodiscard]] boost::asio::io_context& context();
     // Called on the loop when the stores have answered, or after a second with their last known
     // figures.
-    void status(std::function<void(ServiceStatus)> done);
+    void status(const std::vector<std::string>& topics, std::function<void(ServiceStatus)> done);
     // The latest 256 events, oldest first.
     [[nodiscard]] std::vector<Event> events() const;
 

@@ -90,12 +90,11 @@ bool StoreRequests::complete(store::Completion& completion) {
     return true;
 }
 
-void StoreRequests::ask_status(bool totals_only, StatusDone done) {
-    const std::uint64_t ticket = ++last_ticket_;
-    const bool asked =
-        ask(ticket, store::QueryStatus{ticket, totals_only}, [done](store::Completion& completion) {
-            done(std::move(std::get<store::StatusReport>(completion).status));
-        });
+void StoreRequests::ask_status(store::QueryStatus query, StatusDone done) {
+    const std::uint64_t ticket = query.ticket = ++last_ticket_;
+    const bool asked = ask(ticket, std::move(query), [done](store::Completion& completion) {
+        done(std::move(std::get<store::StatusReport>(completion).status));
+    });
     if (!asked) done(no_answer());
 }
 
@@ -107,56 +106,63 @@ void StoreRequests::sync_records(std::function<void(const Status&)> done) {
     if (!asked) done(no_answer());
 }
 
-void StoreRequests::status(StatusDone done) {
-    ask_status(false, std::move(done));
+void StoreRequests::status(std::vector<std::string> topics, StatusDone done) {
+    ask_status({.topics = std::move(topics)}, std::move(done));
 }
 
 void StoreRequests::totals(StatusDone done) {
-    ask_status(true, std::move(done));
+    ask_status({.totals_only = true}, std::move(done));
 }
 
 void StoreRequests::purge(PurgeRequest request, PurgeDone done) {
-    status([this, request = std::move(request), done = std::move(done)](
+    const std::vector topics{request.topic};
+    status(topics,
+           [this, request = std::move(request), done = std::move(done)](
                const Result<store::StoreStatus>& status) {
-        if (!status) return done(tl::unexpected(status.error()));
-        const auto sum = std::make_shared<PurgeOutcome>();
-        const auto round = std::make_shared<Round>();
-        for (const store::GroupStatus& group : status->groups) {
-            if (group.meta.key.topic != request.topic) continue;
-            ++sum->groups;
-            if (request.only_old_types &&
-                !store::has_successor(group, status->groups, types::have_other_type))
-                continue;
-            sum->damaged_files += group.damaged_files;
-            sum->keyed = sum->keyed || group.meta.key.keyed;
-            sum->writer_known =
-                sum->writer_known ||
-                std::ranges::any_of(group.writers, [&](const store::WriterStatus& writer) {
-                    return writer.source_writer == request.writer;
-                });
-            round->groups.push_back(group.handle);
-        }
-        round->question = [request](std::uint64_t ticket, GroupHandle group) {
-            return store::PurgeSamples{
-                ticket, group, request.writer, request.instance, request.latched, request.dry_run};
-        };
-        round->take = [sum, removed = request.removed](store::Completion& completion) -> Status {
-            const auto& purged = std::get<store::SamplesPurged>(completion);
-            if (!purged.samples) return take_refusal(purged.samples.error(), *sum);
-            sum->samples += *purged.samples;
-            sum->latched += purged.latched;
-            for (const auto& [source, last] : purged.removed) {
-                if (removed) store::raise_to((*removed)[source], last);
-            }
-            return {};
-        };
-        round->done = [this, request, sum, done](const Status& purged) {
-            if (!purged) return done(tl::unexpected(purged.error()));
-            if (request.only_old_types) return done(*sum);
-            purge_versions(request, *sum, done);
-        };
-        ask_groups(round);
-    });
+               if (!status) return done(tl::unexpected(status.error()));
+               const auto sum = std::make_shared<PurgeOutcome>();
+               const auto round = std::make_shared<Round>();
+               for (const store::GroupStatus& group : status->groups) {
+                   if (group.meta.key.topic != request.topic) continue;
+                   ++sum->groups;
+                   if (request.only_old_types &&
+                       !store::has_successor(group, status->groups, types::have_other_type))
+                       continue;
+                   sum->damaged_files += group.damaged_files;
+                   sum->keyed = sum->keyed || group.meta.key.keyed;
+                   sum->writer_known =
+                       sum->writer_known ||
+                       std::ranges::any_of(group.writers, [&](const store::WriterStatus& writer) {
+                           return writer.source_writer == request.writer;
+                       });
+                   round->groups.push_back(group.handle);
+               }
+               round->question = [request](std::uint64_t ticket, GroupHandle group) {
+                   return store::PurgeSamples{ticket,
+                                              group,
+                                              request.writer,
+                                              request.instance,
+                                              request.latched,
+                                              request.dry_run};
+               };
+               round->take = [sum,
+                              removed = request.removed](store::Completion& completion) -> Status {
+                   const auto& purged = std::get<store::SamplesPurged>(completion);
+                   if (!purged.samples) return take_refusal(purged.samples.error(), *sum);
+                   sum->samples += *purged.samples;
+                   sum->latched += purged.latched;
+                   for (const auto& [source, last] : purged.removed) {
+                       if (removed) store::raise_to((*removed)[source], last);
+                   }
+                   return {};
+               };
+               round->done = [this, request, sum, done](const Status& purged) {
+                   if (!purged) return done(tl::unexpected(purged.error()));
+                   if (request.only_old_types) return done(*sum);
+                   purge_versions(request, *sum, done);
+               };
+               ask_groups(round);
+           });
 }
 
 void StoreRequests::purge_versions(const PurgeRequest& request,
@@ -180,32 +186,33 @@ void StoreRequests::purge_versions(const PurgeRequest& request,
 }
 
 void StoreRequests::compact(std::string topic, CompactDone done) {
-    status([this, topic = std::move(topic), done = std::move(done)](
+    status({},
+           [this, topic = std::move(topic), done = std::move(done)](
                const Result<store::StoreStatus>& status) {
-        if (!status) return done(tl::unexpected(status.error()));
-        const auto sum = std::make_shared<CompactionOutcome>();
-        const auto round = std::make_shared<Round>();
-        for (const store::GroupStatus& group : status->groups) {
-            if (!topic.empty() && group.meta.key.topic != topic) continue;
-            ++sum->groups;
-            sum->disk_bytes += group.disk_bytes;
-            sum->dead_bytes += group.dead_bytes;
-            // Most groups have nothing to give back, and there may be thousands.
-            if (group.dead_bytes != 0 || group.compacting != 0)
-                round->groups.push_back(group.handle);
-        }
-        round->question = [](std::uint64_t ticket, GroupHandle group) {
-            return store::CompactGroup{ticket, group};
-        };
-        round->take = [sum](store::Completion& completion) -> Status {
-            const auto& logs = std::get<store::CompactionBegun>(completion).logs;
-            if (!logs) return take_refusal(logs.error(), *sum);
-            sum->files += *logs;
-            return {};
-        };
-        round->done = answer_with(sum, done);
-        ask_groups(round);
-    });
+               if (!status) return done(tl::unexpected(status.error()));
+               const auto sum = std::make_shared<CompactionOutcome>();
+               const auto round = std::make_shared<Round>();
+               for (const store::GroupStatus& group : status->groups) {
+                   if (!topic.empty() && group.meta.key.topic != topic) continue;
+                   ++sum->groups;
+                   sum->disk_bytes += group.disk_bytes;
+                   sum->dead_bytes += group.dead_bytes;
+                   // Most groups have nothing to give back, and there may be thousands.
+                   if (group.dead_bytes != 0 || group.compacting != 0)
+                       round->groups.push_back(group.handle);
+               }
+               round->question = [](std::uint64_t ticket, GroupHandle group) {
+                   return store::CompactGroup{ticket, group};
+               };
+               round->take = [sum](store::Completion& completion) -> Status {
+                   const auto& logs = std::get<store::CompactionBegun>(completion).logs;
+                   if (!logs) return take_refusal(logs.error(), *sum);
+                   sum->files += *logs;
+                   return {};
+               };
+               round->done = answer_with(sum, done);
+               ask_groups(round);
+           });
 }
 
 namespace {
@@ -231,39 +238,42 @@ InstanceList list_of(const GroupMeta& meta,
 void StoreRequests::instances(std::string topic, PlanKeys plan_keys, InstancesDone done) {
     // Of large samples a key need not be read.
     constexpr std::size_t largest_payload = 64U << 10U;
-    status([this, topic = std::move(topic), plan_keys, done = std::move(done)](
+    const std::vector topics{topic};
+    status(topics,
+           [this, topic = std::move(topic), plan_keys, done = std::move(done)](
                const Result<store::StoreStatus>& status) {
-        if (!status) return done(tl::unexpected(status.error()));
-        struct Asked {
-            GroupMeta meta;
-            std::optional<types::KeyPlan> plan;
-        };
-        std::map<GroupHandle, Asked> asked;
-        const auto sum = std::make_shared<InstanceList>();
-        const auto round = std::make_shared<Round>();
-        for (const store::GroupStatus& group : status->groups) {
-            if (group.meta.key.topic != topic) continue;
-            ++sum->groups;
-            if (!group.meta.key.keyed) continue;
-            sum->keyed = true;
-            asked.emplace(group.handle, Asked{group.meta, plan_keys(group.meta)});
-            round->groups.push_back(group.handle);
-        }
-        const auto groups = std::make_shared<const std::map<GroupHandle, Asked>>(std::move(asked));
-        round->question = [groups](std::uint64_t ticket, GroupHandle group) {
-            return store::ListInstances{
-                ticket, group, max_instances, groups->at(group).plan ? largest_payload : 0};
-        };
-        round->take = [sum, groups](store::Completion& completion) -> Status {
-            const auto& listed = std::get<store::InstancesListed>(completion);
-            if (!listed.instances) return tl::unexpected(listed.instances.error());
-            const Asked& group = groups->at(listed.group);
-            *sum += list_of(group.meta, listed, group.plan);
-            return {};
-        };
-        round->done = answer_with(sum, done);
-        ask_groups(round);
-    });
+               if (!status) return done(tl::unexpected(status.error()));
+               struct Asked {
+                   GroupMeta meta;
+                   std::optional<types::KeyPlan> plan;
+               };
+               std::map<GroupHandle, Asked> asked;
+               const auto sum = std::make_shared<InstanceList>();
+               const auto round = std::make_shared<Round>();
+               for (const store::GroupStatus& group : status->groups) {
+                   if (group.meta.key.topic != topic) continue;
+                   ++sum->groups;
+                   if (!group.meta.key.keyed) continue;
+                   sum->keyed = true;
+                   asked.emplace(group.handle, Asked{group.meta, plan_keys(group.meta)});
+                   round->groups.push_back(group.handle);
+               }
+               const auto groups =
+                   std::make_shared<const std::map<GroupHandle, Asked>>(std::move(asked));
+               round->question = [groups](std::uint64_t ticket, GroupHandle group) {
+                   return store::ListInstances{
+                       ticket, group, max_instances, groups->at(group).plan ? largest_payload : 0};
+               };
+               round->take = [sum, groups](store::Completion& completion) -> Status {
+                   const auto& listed = std::get<store::InstancesListed>(completion);
+                   if (!listed.instances) return tl::unexpected(listed.instances.error());
+                   const Asked& group = groups->at(listed.group);
+                   *sum += list_of(group.meta, listed, group.plan);
+                   return {};
+               };
+               round->done = answer_with(sum, done);
+               ask_groups(round);
+           });
 }
 
 }  // namespace durability::runtime

@@ -51,8 +51,9 @@ class StoreRequests {
 
     explicit StoreRequests(Submit submit) : submit_(std::move(submit)) {}
 
-    // Errors: unavailable (stopped, or it answers nothing).
-    void status(StatusDone done);
+    // With the groups of these topics, or of all if none is named. Errors: unavailable (stopped, or
+    // it answers nothing).
+    void status(std::vector<std::string> topics, StatusDone done);
     // The sums alone, without groups and writers.
     void totals(StatusDone done);
     // Every group of that topic; none is no error here. When a group refuses, the others are purged
@@ -85,7 +86,7 @@ class StoreRequests {
   private:
     [[nodiscard]] static tl::unexpected<Error> no_answer();
     void purge_versions(const PurgeRequest& request, PurgeOutcome outcome, PurgeDone done);
-    void ask_status(bool totals_only, StatusDone done);
+    void ask_status(store::QueryStatus query, StatusDone done);
     using Answered = std::function<void(store::Completion&)>;
     // False, and nothing is called later, when the store takes no more.
     bool ask(std::uint64_t ticket, store::Command command, Answered answered);

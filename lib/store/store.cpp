@@ -131,7 +131,7 @@ struct Store::Impl : LoadedStore {
         out.push_back(compactor.compact(command));
     }
     void execute(const QueryStatus& command, Out& out) {
-        out.push_back(StatusReport{command.ticket, status(command.totals_only)});
+        out.push_back(StatusReport{command.ticket, status(command)});
     }
     void execute(const QueryInventory& /*command*/, Out& out) { out.push_back(inventory()); }
     void execute(const ListTopics& command, Out& out) {
@@ -236,13 +236,13 @@ struct Store::Impl : LoadedStore {
         return result;
     }
 
-    [[nodiscard]] StoreStatus status(bool totals_only) const {
-        StoreStatus result = status_of(context, queue, committer.is_disk_stuck(), totals_only);
+    [[nodiscard]] StoreStatus status(const QueryStatus& query) const {
+        StoreStatus result = status_of(context, queue, committer.is_disk_stuck(), query);
         result.highest_use.raise_to(quota.highest_use());
         result.disk_bytes += records.size() + recent.size() + versions.bytes(StorageKind::disk);
         result.disk_bytes += indexer.bytes();
         result.memory_bytes += versions.bytes(StorageKind::memory);
-        if (!totals_only) {
+        if (!query.totals_only) {
             result.map_versions = list_map_versions(context, versions);
             result.damaged_versions = list_damaged_versions(context, versions);
             result.disk_space = quota.disk_space();
@@ -476,7 +476,7 @@ MonoTime Store::next_flush() const {
 }
 
 StoreStatus Store::status() const {
-    return impl_->status(false);
+    return impl_->status({});
 }
 
 void Store::settle(std::vector<Completion>& out) {

@@ -52,7 +52,7 @@ Result<std::unique_ptr<StoreReader>> StoreReader::open(FileSystem& files,
 }
 
 StoreStatus StoreReader::status() const {
-    return status_of(impl_->context, impl_->queue, false, false);
+    return status_of(impl_->context, impl_->queue, false, {});
 }
 
 std::vector<ListedSample> StoreReader::list(GroupHandle group) const {

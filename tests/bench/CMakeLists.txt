@@ -26,7 +26,7 @@ if(DURABILITYD_PEERS AND TARGET durabilityd)
     set_source_files_properties(report.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON COMPILE_DEFINITIONS
         "BENCH_CYCLONE_VERSION=\"${CycloneDDS_VERSION}\";BENCH_FASTDDS_VERSION=\"${fastdds_VERSION}${fastrtps_VERSION}\"")
     add_dependencies(durability_bench durabilityd durabilityctl latency_writer peer_cyclone peer_fastdds ros_node_cyclone
-        small_socket_buffers)
+        small_socket_buffers client_cyclone client_fastdds)
 endif()
 
 # The store by itself; run it by hand, `store_bench --help` lists its rows.

@@ -1,4 +1,5 @@
-// I1 to I3: the commands and the library, with a small input and a large one.
+// I1 to I5: the commands, the library, the client headers and a second daemon, with a small input
+// and a large one.
 #include "numbers.hpp"
 #include "rows.hpp"
 #include "state/recording.hpp"
@@ -11,6 +12,7 @@
 #include <fmt/ranges.h>
 
 #include <stdexcept>
+#include <thread>
 
 namespace durability::bench {
 namespace {
@@ -50,6 +52,10 @@ Line growth_line(std::string row, std::string workload, double small, double lar
             at_most(large / small, most)};
 }
 
+double ms_since(Clock::time_point start) {
+    return std::chrono::duration<double, std::milli>(Clock::now() - start).count();
+}
+
 double serve_ms(const Settings& settings, std::uint32_t topics) {
     std::vector<double> times;
     for (std::size_t run = 0; run < settings.runs; ++run) {
@@ -64,9 +70,57 @@ double serve_ms(const Settings& settings, std::uint32_t topics) {
         const auto started = Clock::now();
         for (std::uint32_t topic = 0; topic < topics; ++topic)
             need(service->serve(fmt::format("state_{}", topic), "Number", KeyedChoice::no));
-        times.push_back(std::chrono::duration<double, std::milli>(Clock::now() - started).count());
+        times.push_back(ms_since(started));
     }
     return median(times);
+}
+
+// Each reader is created, and waits for its history before the next one.
+double history_ms(const Settings& settings, const std::string& client, std::uint32_t readers) {
+    World world(settings.directory);
+    world.start_daemon();
+    const Words domain{std::to_string(world.domain())};
+    const auto writer = world.start(test::program_path(client), domain);
+    writer->write_line("writer durable service 10000 write 1 100 stored 10000");
+    writer->close_stdin();
+    need_end(*writer);
+    const auto program = world.start(test::program_path(client), domain);
+    // The first wait includes discovery.
+    program->write_line("reader history 10000");
+    need_line(*program, "= ok");
+    const auto started = Clock::now();
+    for (std::uint32_t reader = 0; reader < readers; ++reader)
+        program->write_line("reader history 10000");
+    program->write_line("take");
+    need_line(*program, "1:1:new");
+    const double ms = ms_since(started);
+    if (std::ranges::count(program->lines(), "= ok") != 2 + 2 * std::ptrdiff_t{readers})
+        throw std::runtime_error("a wait has failed:\n" + program->output());
+    return ms;
+}
+
+struct CatchUp {
+    double ms{};
+    double peak_bytes{};
+};
+
+// A second daemon starts beside one that `fill` has given so many samples, each in its own topic.
+CatchUp catch_up(const Settings& settings,
+                 std::uint32_t samples,
+                 const std::function<void(World&)>& fill) {
+    World first(settings.directory, {.history = "history: keep_last"});
+    World second(settings.directory, {.history = "history: keep_last"});
+    second.join(first);
+    first.start_daemon();
+    fill(first);
+    const auto started = Clock::now();
+    second.start_daemon();
+    while (second.retained().samples < samples) {
+        if (Clock::now() > started + patience) throw std::runtime_error(second.daemon().output());
+        std::this_thread::sleep_for((Clock::now() - started) / 10);
+    }
+    return {ms_since(started),
+            static_cast<double>(second.daemon().peak_resident_kib().value()) * 1024};
 }
 
 }  // namespace
@@ -79,9 +133,11 @@ Lines commands_among_topics(const Settings& settings) {
                                       {"wait", "/state_0"},
                                       {"writers", "/state_0"},
                                       {"purge", "/state_0", "--dry-run"},
+                                      {"keep", "/state_0"},
                                       {"topics"},
                                       {"status"}};
     World world(settings.directory, {.history = "history: keep_last"});
+    std::filesystem::create_directory(world.directory() / "conf.d");
     world.start_daemon();
     put_topics(world, 0, many / 100);
     std::vector<double> among_few;
@@ -146,6 +202,44 @@ Lines library_serve(const Settings& settings) {
                         serve_ms(settings, many / 10),
                         serve_ms(settings, many),
                         12)};
+}
+
+Lines client_headers(const Settings& settings) {
+    const std::uint32_t many = std::max(settings.samples(500), 10U);
+    Lines lines;
+    for (const std::string client : {"client_cyclone", "client_fastdds"}) {
+        lines.push_back(growth_line(
+            "I4",
+            fmt::format("wait_for_history in {}, {} and {} readers", client, many / 10, many),
+            history_ms(settings, client, many / 10),
+            history_ms(settings, client, many),
+            12));
+    }
+    return lines;
+}
+
+Lines second_daemon(const Settings& settings) {
+    const std::uint32_t many = std::max(settings.samples(2'000), 10U);
+    const auto topics_ms = [&](std::uint32_t topics) {
+        return catch_up(settings, topics, [&](World& world) { put_topics(world, 0, topics); }).ms;
+    };
+    const std::uint32_t size = settings.samples(160'000'000);
+    const CatchUp map =
+        catch_up(settings, 1, [&](World& world) { world.leave_history(Vendor::cyclone, 1, size); });
+    return {
+        growth_line(
+            "I5",
+            fmt::format("a second daemon's catch-up, {} and {} topics", many / 10, grouped(many)),
+            topics_ms(many / 10),
+            topics_ms(many),
+            12),
+        {"I5",
+         fmt::format("its peak memory for a map, which takes {:.0f} ms", map.ms),
+         fmt::format("the map {:.0f} MB", size / 1e6),
+         fmt::format("{:.0f} MB", map.peak_bytes / 1e6),
+         fmt::format("{:.2f} times", map.peak_bytes / size),
+         "2 times at most",
+         at_most(map.peak_bytes / size, 2)}};
 }
 
 }  // namespace durability::bench

@@ -51,6 +51,8 @@ const std::vector<Named<Lines>>& rows() {
                                                {"I1", commands_among_topics},
                                                {"I2", commands_on_a_map},
                                                {"I3", library_serve},
+                                               {"I4", client_headers},
+                                               {"I5", second_daemon},
                                                {"S1", ingest_secured},
                                                {"W1", wear}};
     return all;

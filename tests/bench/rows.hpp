@@ -68,5 +68,9 @@ namespace durability::bench {
 [[nodiscard]] Lines commands_on_a_map(const Settings& settings);
 // The library's serve() for ten times as many topics.
 [[nodiscard]] Lines library_serve(const Settings& settings);
+// wait_for_history of ten times as many readers.
+[[nodiscard]] Lines client_headers(const Settings& settings);
+// A second daemon's catch-up of ten times as many topics, and its memory for a 160 MB map.
+[[nodiscard]] Lines second_daemon(const Settings& settings);
 
 }  // namespace durability::bench

@@ -100,6 +100,15 @@ void World::move_to(Words entry, std::string interface, std::string address) {
     peer_options_ = {"--address", std::move(address)};
 }
 
+void World::join(const World& first) {
+    domain_ = first.domain_;
+    for (const auto& [folder, member] :
+         {std::pair(first.directory_, "a"), std::pair(directory_, "b")}) {
+        std::ofstream(folder / "durabilityd.yaml", std::ios::app)
+            << fmt::format("redundancy: {{ name: {}, members: [a, b] }}\n", member);
+    }
+}
+
 double World::start_daemon() {
     const auto started = Clock::now();
     daemon_ = start(test::program_path("durabilityd"),

@@ -81,6 +81,9 @@ class World {
     // interface in place of loopback.
     void move_to(Words entry, std::string interface, std::string address);
 
+    // Before either daemon starts: both become the members of one set, in the domain of `first`.
+    void join(const World& first);
+
     // Starts the daemon and waits until it serves; answers the seconds that took.
     double start_daemon();
     // SIGTERM and SIGKILL; both return when it has ended.

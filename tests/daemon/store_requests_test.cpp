@@ -178,16 +178,16 @@ TEST_CASE("a store that is closed, or answers nothing, is not asked for ever") {
         if (!status && status.error().code == Errc::unavailable) ++refused;
     };
     for (std::size_t i = 0; i < StoreRequests::max_waiting; ++i)
-        store.requests.status(done);
+        store.requests.status({}, done);
     CHECK(refused == 0);
-    store.requests.status(done);
+    store.requests.status({}, done);
     CHECK(refused == 1);
     store.answer_status({});
-    store.requests.status(done);
+    store.requests.status({}, done);
     CHECK(refused == 1);
     Store closed;
     closed.open = false;
-    closed.requests.status(done);
+    closed.requests.status({}, done);
     CHECK(refused == 2);
     // What is not an answer to an operator is left to others.
     store::Completion saved = store::RecordSaved{};

@@ -61,6 +61,7 @@ struct DomainView {
 struct DomainSnapshot : DomainView {
     const store::StoreStatus& store;
     Now now;
+    std::vector<std::string> topics{};  // `store` may lack the groups of others. Empty: all
 };
 
 struct GroupReport {

@@ -517,8 +517,12 @@ DomainStatus domain_status(const DomainSnapshot& domain) {
         result.datagrams_received += participant->counters().datagrams;
         result.malformed += participant->counters().malformed;
     }
+    const auto is_asked_for = [&](const ServedGroup& group) {
+        return domain.topics.empty() || std::ranges::count(domain.topics, group.meta.key.topic) > 0;
+    };
     std::map<const ServedGroup*, std::uint64_t> readers;
     for (const auto& [key, delivery] : domain.replay.deliveries().all()) {
+        if (!is_asked_for(delivery.group())) continue;
         for (const auto& [guid, late] : delivery.readers()) {
             if (late.is_daemon()) continue;
             ++readers[&delivery.group()];

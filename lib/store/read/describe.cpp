@@ -135,12 +135,13 @@ std::vector<DomainConcern> concerns_of(const std::map<std::string, Error>& refus
 StoreStatus status_of(const StoreContext& store,
                       const CompactionQueue& queue,
                       bool disk_stuck,
-                      bool totals_only) {
+                      const QueryStatus& query) {
     StoreStatus result;
     result.media = store.options_.media;
     for (const auto& group : store.groups_) {
-        if (totals_only) break;
-        if (group->is_loaded())
+        if (query.totals_only) break;
+        if (group->is_loaded() &&
+            (query.topics.empty() || std::ranges::count(query.topics, group->meta.key.topic) > 0))
             result.groups.push_back(status_of(store, *group, queue, disk_stuck));
     }
     find_overlaps(store, result.groups);

@@ -16,7 +16,7 @@ namespace durability::store {
 [[nodiscard]] StoreStatus status_of(const StoreContext& store,
                                     const CompactionQueue& queue,
                                     bool disk_stuck,
-                                    bool totals_only);
+                                    const QueryStatus& query);
 // `refusals`: by topic, why a version or the folder of a put cannot be written.
 [[nodiscard]] std::vector<DomainConcern> concerns_of(
     const std::map<std::string, Error>& refusals, const std::vector<std::string>& unread_folders);

@@ -1,5 +1,5 @@
 // The benchmarks of durability-fleet; `tools/bench fleet` runs them. Prints tables in Markdown.
-//   fleet_bench [recording | update]
+//   fleet_bench [recording | backup | update]
 #include "../../fleet/memory_daemon.hpp"
 #include "computer.hpp"
 #include "fleet/nats/jetstream.hpp"
@@ -95,6 +95,23 @@ void measure_recording() {
                    median(alone),
                    median(linked),
                    median(linked) / median(alone));
+    }
+}
+
+void measure_first_backup() {
+    fmt::print("\n| Topics of 100 B | s until the first backup is complete |\n| --- | --- |\n");
+    for (const unsigned topics : {20U, 200U}) {
+        const NatsServers servers;
+        servers.set_up();
+        Computer robot(servers, "r1");
+        for (unsigned topic = 0; topic < topics; ++topic)
+            robot.publish({topic, 100}, fmt::format("rt/n{}_map", topic));
+        robot.send("'/n*'");
+        const MonoTime start = system_now().mono;
+        robot.start_link();
+        for (unsigned topic = 0; topic < topics; ++topic)
+            robot.await("event=TopicSent");
+        fmt::print("| {} | {:.2f} |\n", topics, seconds_since(start));
     }
 }
 
@@ -195,8 +212,8 @@ void measure_update(std::size_t robots, const std::vector<std::size_t>& sizes) {
 int main(int argc, char** argv) {
     using namespace durability::interop;
     const std::string row = argc > 1 ? argv[1] : "";
-    if (argc > 2 || (!row.empty() && row != "recording" && row != "update")) {
-        fmt::print(stderr, "usage: fleet_bench [recording | update]\n");
+    if (argc > 2 || (!row.empty() && row != "recording" && row != "backup" && row != "update")) {
+        fmt::print(stderr, "usage: fleet_bench [recording | backup | update]\n");
         return 64;
     }
     durability::test::enter_private_network();
@@ -206,8 +223,9 @@ int main(int argc, char** argv) {
     files.rlim_cur = files.rlim_max;
     ::setrlimit(RLIMIT_NOFILE, &files);
     try {
-        if (row != "update") measure_recording();
-        if (row == "recording") return 0;
+        if (row.empty() || row == "recording") measure_recording();
+        if (row.empty() || row == "backup") measure_first_backup();
+        if (!row.empty() && row != "update") return 0;
         fmt::print(
             "\n| Robots | Site's map | GiB sent | s until all have it | s/GiB |\n| --- | --- | --- "
             "| --- | --- |\n");

@@ -54,10 +54,11 @@ std::vector<TopicStatus> rows_of(const ServiceStatus& status, const TopicSelecto
     return rows;
 }
 
-// Also of other names than the one that was typed.
-Result<ServiceStatus> all_topics(Arguments arguments) {
+// The rows of the topics that `name` can mean, or all rows if it is empty.
+Result<ServiceStatus> ask_topics(Arguments arguments, const std::string& name) {
     arguments.words.clear();
-    auto reply = ask_daemon<ServiceStatus>(arguments, control::Request{control::Command::topics});
+    auto reply =
+        ask_daemon<ServiceStatus>(arguments, {.command = control::Command::topics, .topic = name});
     if (!reply) return tl::unexpected(reply.error());
     return std::move(reply->data);
 }
@@ -100,7 +101,7 @@ Status reload(const Arguments& arguments, const TopicSelector& topic) {
     };
     constexpr int patience = 600;  // a slow disk takes its time for a large topic
     for (int i = 0; is_opened && i < patience; ++i) {
-        const auto status = all_topics(arguments);
+        const auto status = ask_topics(arguments, topic.only_topic());
         if (!status) return tl::unexpected(status.error());
         const auto rows = rows_of(*status, topic);
         if (!rows.empty() && std::ranges::none_of(rows, is_on_its_way)) break;
@@ -176,7 +177,7 @@ Result<Meanings> topics_to_forget(const Arguments& arguments, const ServiceStatu
 Outcome for_each_meaning(const Arguments& arguments,
                          decltype(topics_to_keep)& select,
                          Outcome (&act)(const Arguments&, const KeepRule&)) {
-    const auto status = all_topics(arguments);
+    const auto status = ask_topics(arguments, arguments.words.front());
     if (!status) return tl::unexpected(status.error());
     const auto topics = select(arguments, *status);
     if (!topics) return tl::unexpected(topics.error());
@@ -284,7 +285,7 @@ Result<std::string> outcome_of(const Arguments& arguments, const KeepRule& rule)
     const StorageKind wanted = storage_of(arguments);
     const auto rules = rules_for(arguments, rule.topic);
     if (!rules) return tl::unexpected(rules.error());
-    const auto status = all_topics(arguments);
+    const auto status = ask_topics(arguments, rule.topic.only_topic());
     if (!status) return tl::unexpected(status.error());
     const RuleForTopic general = general_rule(*rules);
     if (auto checked = check_as_asked(general, arguments, rule.topic); !checked)
@@ -329,11 +330,13 @@ Result<std::string> outcome_of(const Arguments& arguments, const KeepRule& rule)
                 "{} will be kept as soon as a DDS writer offers TRANSIENT_LOCAL or more",
                 rule.topic.label());
         }
+        const auto all = ask_topics(arguments, "");
+        if (!all) return tl::unexpected(all.error());
         return fmt::format(
             "{} will be kept as soon as a node publishes it as latched (transient local){}{}",
             rule.topic.label(),
             by,
-            hints_for_absent_topic(arguments, *status, rule.topic, rule.typed));
+            hints_for_absent_topic(arguments, *all, rule.topic, rule.typed));
     }
     const std::string_view in_store =
         lacks_disk ? "survives its node, but no reboot" : "survives its node and a reboot";
@@ -356,7 +359,7 @@ Outcome keep_topic(const Arguments& arguments, const KeepRule& rule) {
     const bool has_rule = is_operators_choice(general) && !rule.is_at(general.where);
     const auto before = read_rule_file(file);
     if (!has_rule) {
-        const auto status = all_topics(arguments);
+        const auto status = ask_topics(arguments, topic.only_topic());
         if (!status) return tl::unexpected(status.error());
         const auto used = without_unused_defaults(*rules, rows_of(*status, topic));
         if (auto written = write_rule_file(file, rule_text(topic, rule.typed, arguments, used));
@@ -402,7 +405,7 @@ Outcome forget_topic(const Arguments& arguments, const KeepRule& rule) {
     }
     const auto rules = rules_for(arguments, topic);
     if (!rules) return tl::unexpected(rules.error());
-    const auto status = all_topics(arguments);
+    const auto status = ask_topics(arguments, topic.only_topic());
     if (!status) return tl::unexpected(status.error());
     // What is there, else what will be.
     const RuleForTopic general = general_rule(*rules);

@@ -34,8 +34,8 @@ std::set<std::string> versioned_maps(const DomainStatus& domain, const TopicSele
 
 Result<std::string> await_versions(Arguments arguments, const TopicSelector& topic) {
     arguments.words.clear();
-    const auto reply =
-        ask_daemon<ServiceStatus>(arguments, control::Request{control::Command::status});
+    const auto reply = ask_daemon<ServiceStatus>(
+        arguments, {.command = control::Command::status, .topic = topic.only_topic()});
     if (!reply) return tl::unexpected(reply.error());
     std::string text;
     for (const DomainStatus& domain : reply->data.domains) {

@@ -6,7 +6,7 @@
 #include "durabilityctl/sources/topic_sources.hpp"
 #include "durabilityctl/views/history_view.hpp"
 #include "durabilityctl/views/overview.hpp"
-#include "durabilityctl/views/progress.hpp"
+#include "durabilityctl/views/transfer_progress.hpp"
 
 #include "base/act_as_owner.hpp"
 #include "control/protocol.hpp"
@@ -43,8 +43,7 @@ Result<Histories> pin_by_daemon(const Arguments& arguments,
                                 std::uint64_t number,
                                 bool is_pinned) {
     ProgressLine progress(arguments.command, arguments.progress);
-    control::DaemonAddress daemon{socket_path(arguments), history.domain};
-    daemon.on_progress = std::bind_front(&ProgressLine::add_bytes, &progress);
+    const auto daemon = watched({socket_path(arguments), history.domain}, progress);
     return control::set_pinned(daemon, history.topic, number, is_pinned);
 }
 

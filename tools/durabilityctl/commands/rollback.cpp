@@ -7,7 +7,7 @@
 #include "durabilityctl/transfer/private_daemon.hpp"
 #include "durabilityctl/views/history_view.hpp"
 #include "durabilityctl/views/overview.hpp"
-#include "durabilityctl/views/progress.hpp"
+#include "durabilityctl/views/transfer_progress.hpp"
 
 #include "base/quoting.hpp"
 #include "base/text.hpp"
@@ -57,11 +57,6 @@ std::string undo_text(const Arguments& arguments,
     if (arguments.domain >= 0) options += fmt::format(" --domain {}", arguments.domain);
     return fmt::format(
         "To undo this: {} {}\n", command_for("rollback" + options, before.topic), saved->number);
-}
-
-control::DaemonAddress watched(control::DaemonAddress daemon, ProgressLine& progress) {
-    daemon.on_progress = std::bind_front(&ProgressLine::add_bytes, &progress);
-    return daemon;
 }
 
 Outcome roll_back(const Arguments& arguments,

@@ -53,6 +53,10 @@ bool TopicSelector::matches(const std::string& topic) const {
     return matches_pattern(pattern_, topic);
 }
 
+std::string TopicSelector::only_topic() const {
+    return exact_name(pattern_).value_or("");
+}
+
 bool TopicSelector::names(const std::string& topic) const {
     return exact_name(pattern_) == topic;
 }

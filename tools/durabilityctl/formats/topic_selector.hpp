@@ -23,6 +23,8 @@ class TopicSelector {
     // The pattern over DDS names, as the daemon holds it.
     [[nodiscard]] const std::string& pattern() const { return pattern_; }
     [[nodiscard]] bool matches(const std::string& topic) const;
+    // The DDS name, if only one topic is selected. Otherwise empty.
+    [[nodiscard]] std::string only_topic() const;
     // Whether `topic` is the only topic selected.
     [[nodiscard]] bool names(const std::string& topic) const;
 

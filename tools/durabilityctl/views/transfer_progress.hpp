@@ -1,8 +1,9 @@
-// Progress of export and import: how many bytes of the content have passed.
+// Progress of the commands that move content: how many bytes have passed.
 #pragma once
 
 #include "durabilityctl/views/progress.hpp"
 
+#include "control/transfer_client.hpp"
 #include "model/topic_content.hpp"
 
 #include <cstdint>
@@ -17,6 +18,13 @@ struct TransferProgress {
     std::uint64_t total{0};
     std::uint64_t done{0};
 };
+
+// Shows the daemon's disk traffic while a request waits.
+[[nodiscard]] inline control::DaemonAddress watched(control::DaemonAddress daemon,
+                                                    ProgressLine& progress) {
+    daemon.on_progress = std::bind_front(&ProgressLine::add_bytes, &progress);
+    return daemon;
+}
 
 class WatchedContent final : public ContentSource {
   public:
