@@ -1,8 +1,7 @@
 # Everything but main is a library, so that tests reach the parts without starting the program.
-add_library(durability_daemon STATIC app.cpp check_access.cpp check_config.cpp control_server.cpp event_followers.cpp
-    event_sink.cpp log_output.cpp log_setup.cpp message_ids.cpp metrics_file.cpp notify.cpp options.cpp output_thread.cpp
-    pending_restart.cpp private_tmp.cpp progress_sender.cpp reload.cpp status_line.cpp supervision.cpp transfer_server.cpp transfer_session.cpp
-    command_handlers.cpp heap.cpp watchdog.cpp)
+add_library(durability_daemon STATIC app.cpp check_access.cpp check_config.cpp event_sink.cpp heap.cpp log_output.cpp log_setup.cpp
+    message_ids.cpp metrics_file.cpp notify.cpp options.cpp output_thread.cpp pending_restart.cpp private_tmp.cpp reload.cpp
+    status_line.cpp supervision.cpp watchdog.cpp)
 target_include_directories(durability_daemon PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(durability_daemon
     PRIVATE durability_warnings spdlog::spdlog_header_only PkgConfig::LIBSYSTEMD

@@ -6,9 +6,6 @@
 #include "base/replace_file.hpp"
 #include "config/installed_sources.hpp"
 #include "control/metrics.hpp"
-#include "daemon/command_handlers.hpp"
-#include "daemon/control_server.hpp"
-#include "daemon/event_followers.hpp"
 #include "daemon/event_sink.hpp"
 #include "daemon/exit_status.hpp"
 #include "daemon/heap.hpp"
@@ -19,12 +16,11 @@
 #include "daemon/pending_restart.hpp"
 #include "daemon/reload.hpp"
 #include "daemon/supervision.hpp"
-#include "daemon/transfer_server.hpp"
 #include "durability/version.hpp"
 #include "net/asio.hpp"
 #include "runtime/runtime.hpp"
+#include "runtime/server/control_socket.hpp"
 
-#include <boost/asio/dispatch.hpp>
 #include <boost/asio/signal_set.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <fmt/format.h>
@@ -100,7 +96,7 @@ Status act_as_owner_of_store(const Config::Store& store) {
     return act_as_owner_of(store.directory);
 }
 
-class App final : public ProcessControl {
+class App final : public runtime::ServiceHost {
   public:
     App(const Options& options,
         const config::Loaded& loaded,
@@ -126,15 +122,11 @@ class App final : public ProcessControl {
     Status start();
     void wait_for_signal();
     void on_signal(int signal);
-    ReloadVerdict reload() override;
+    Result<ReloadVerdict> reload() override;
     ReloadVerdict carry_out(ReloadPlan plan);
-    void on_request(const control::Request& request, const ControlServer::Answer& answer);
     void report_dropped_log_lines();
     std::vector<std::string> pending_options() override;
-    void with_status(const std::vector<std::string>& topics,
-                     std::function<void(ServiceStatus)> done) override;
-    void with_metrics(control::MetricsFormat format,
-                      std::function<void(std::string)> done) override;
+    void complete(ServiceStatus& status) override;
     void run_beside_loop(std::function<void()> work) override {
         boost::asio::post(worker_, std::move(work));
     }
@@ -152,14 +144,10 @@ class App final : public ProcessControl {
     std::unique_ptr<runtime::Runtime> runtime_;
     boost::asio::thread_pool worker_{1};  // starts before the loop gets its real-time settings
     std::unique_ptr<boost::asio::signal_set> signals_;
-    std::unique_ptr<EventFollowers> followers_;
-    std::unique_ptr<TransferServer> transfers_;
-    std::unique_ptr<control::Handlers> handlers_;
-    std::unique_ptr<ControlServer> control_;
+    std::unique_ptr<runtime::ControlSocket> control_;
     std::unique_ptr<Supervision> supervision_;
     std::unique_ptr<HeapTrimmer> trimmer_;
     std::unique_ptr<MetricsFile> metrics_file_;
-    control::CounterMemory counters_;
     bool stopping_{false};
     int exit_status_{exit_ok};
 };
@@ -191,7 +179,7 @@ Status App::start() {
     runtime::RuntimeHooks hooks;
     hooks.on_event = [this](const Event& event) {
         sink_.write(event);
-        if (followers_) followers_->notify();
+        if (control_) control_->on_event();
     };
     hooks.on_trace = [](std::string_view line) { log(LogLevel::trace, line); };
     hooks.on_status = [this](std::string_view line) {
@@ -223,20 +211,9 @@ Status App::start() {
         std::make_unique<boost::asio::signal_set>(runtime_->context(), SIGTERM, SIGINT, SIGHUP);
     wait_for_signal();
     report_dropped_log_lines();
-    followers_ = std::make_unique<EventFollowers>(
-        runtime_->context(),
-        [this] { return runtime_->events(); },
-        std::to_string(system_now().wall.time_since_epoch().count()));
-    auto server = ControlServer::open(runtime_->context(),
-                                      config::control_socket(loaded_.config),
-                                      std::bind_front(&App::on_request, this),
-                                      {},
-                                      std::bind_front(&runtime::Runtime::disk_traffic, &*runtime_));
-    if (!server) return tl::unexpected(server.error());
-    control_ = *std::move(server);
-    transfers_ = std::make_unique<TransferServer>(*runtime_);
-    handlers_ = make_command_handlers(*this, *runtime_, *followers_, *transfers_);
-    control_->on_transfer(std::bind_front(&TransferServer::take, transfers_.get()));
+    auto socket = runtime::ControlSocket::open(*runtime_, *this);
+    if (!socket) return tl::unexpected(socket.error());
+    control_ = *std::move(socket);
     write_metrics();
     return {};
 }
@@ -253,20 +230,10 @@ std::vector<std::string> App::pending_options() {
     return pending_restart_.options(sources_of(options_), loaded_.config);
 }
 
-void App::with_status(const std::vector<std::string>& topics,
-                      std::function<void(ServiceStatus)> done) {
-    runtime_->status(topics, [this, done = std::move(done)](ServiceStatus status) {
-        status.rules_directory = sources_of(options_).conf_d;
-        status.domains_origin = loaded_.origin("domains");
-        status.log_lines_dropped = log_output_.dropped();
-        done(std::move(status));
-    });
-}
-
-void App::with_metrics(control::MetricsFormat format, std::function<void(std::string)> done) {
-    with_status({}, [this, format, done = std::move(done)](const ServiceStatus& status) {
-        done(control::metrics_text(status, counters_, format));
-    });
+void App::complete(ServiceStatus& status) {
+    status.rules_directory = sources_of(options_).conf_d;
+    status.domains_origin = loaded_.origin("domains");
+    status.log_lines_dropped = log_output_.dropped();
 }
 
 void App::write_metrics() {
@@ -276,7 +243,9 @@ void App::write_metrics() {
         runtime_->context(),
         path,
         std::chrono::seconds{15},
-        [this](auto done) { with_metrics(control::MetricsFormat::prometheus, std::move(done)); },
+        [this](auto done) {
+            with_metrics(*runtime_, control::MetricsFormat::prometheus, std::move(done));
+        },
         [this, path](const Error& error) {
             Event event;
             event.kind = EventKind::MetricsFileFailed;
@@ -295,7 +264,7 @@ void App::wait_for_signal() {
 
 void App::on_signal(int signal) {
     if (signal != SIGHUP) return stop(signal == SIGTERM ? "SIGTERM" : "SIGINT", false);
-    const ReloadVerdict verdict = reload();
+    const ReloadVerdict verdict = *reload();
     // Nobody waits for the verdict.
     for (const ReloadProblem& problem : verdict.problems) {
         std::string_view text = problem.text;
@@ -304,7 +273,7 @@ void App::on_signal(int signal) {
     }
 }
 
-ReloadVerdict App::reload() {
+Result<ReloadVerdict> App::reload() {
     notifier_.reloading();
     const ReloadVerdict verdict = carry_out(plan_reload(loaded_, sources_of(options_)));
     runtime_->report(reload_event(verdict));
@@ -320,27 +289,14 @@ ReloadVerdict App::carry_out(ReloadPlan plan) {
     return std::move(plan.verdict);
 }
 
-void App::on_request(const control::Request& request, const ControlServer::Answer& answer) {
-    if (stopping_)
-        return answer(control::encode_reply(Error{Errc::unavailable, 0, "the daemon is stopping"}));
-    // A status is encoded on another thread.
-    const auto send = [&loop = runtime_->context(), answer](std::string line) {
-        boost::asio::dispatch(
-            loop, [answer, reply = std::move(line)]() mutable { answer(std::move(reply)); });
-    };
-    control::row_of(request.command).serve(*handlers_, request, send);
-}
-
 void App::stop(std::string_view reason, bool goodbye) {
     if (stopping_) return;
     stopping_ = true;
     notifier_.stopping();
     write(EventKind::Stopping, {{"reason", std::string(reason)}});
     control_->close();
-    transfers_->close();
     supervision_.reset();
     trimmer_.reset();
-    followers_->close();
     if (metrics_file_) metrics_file_->close();
     // The signals stay registered: a second SIGTERM is caught, and finds nothing more to do.
     signals_->cancel();

@@ -44,7 +44,7 @@ durability_layer(exchange LAYERS model LIBRARIES Threads::Threads PRIVATE PkgCon
     PkgConfig::LIBDEFLATE)
 durability_layer(state LAYERS control exchange store config
     LIBRARIES PRIVATE ${durabilityd_yaml_target} PkgConfig::LIBZSTD PkgConfig::SQLITE PkgConfig::LIBPNG)
-durability_layer(runtime LAYERS net service LIBRARIES Threads::Threads)
+durability_layer(runtime LAYERS net service control LIBRARIES Threads::Threads)
 
 if(durabilityd_compiles_fmt)
     set_source_files_properties(base/fmt_library.cpp PROPERTIES COMPILE_DEFINITIONS DURABILITYD_COMPILE_FMT)
@@ -60,7 +60,7 @@ endif()
 
 # All layers in one archive, for programs that embed the service (lib/decisions/008). The
 # programs of this project link the layers themselves.
-foreach(layer base model host wire types rtps discovery security participant store config service net runtime)
+foreach(layer base model host wire types rtps discovery security participant store config service net control runtime)
     list(APPEND durability_objects $<TARGET_OBJECTS:durability_${layer}>)
 endforeach()
 add_library(durability STATIC ${durability_objects})

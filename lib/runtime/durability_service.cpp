@@ -7,8 +7,10 @@
 #include "runtime/rule_book.hpp"
 #include "runtime/runtime.hpp"
 #include "runtime/serve_change.hpp"
+#include "runtime/server/control_socket.hpp"
 #include "runtime/thread_settings.hpp"
 
+#include <boost/asio/thread_pool.hpp>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -34,7 +36,7 @@ constexpr auto patience = std::chrono::seconds{10};
 
 }  // namespace
 
-class DurabilityService::Impl {
+class DurabilityService::Impl final : private runtime::ServiceHost {
   public:
     explicit Impl(ServiceOptions options)
         : options_(std::move(options)), rules_(options_.config.topics, options_.auto_discovery) {
@@ -42,7 +44,7 @@ class DurabilityService::Impl {
     }
     Impl(const Impl&) = delete;
     Impl& operator=(const Impl&) = delete;
-    ~Impl() { shutdown(std::nullopt); }
+    ~Impl() override { shutdown(std::nullopt); }
 
     Status start();
     // `prepare` looks at what there is, and changes nothing. It may outlive the call.
@@ -59,7 +61,19 @@ class DurabilityService::Impl {
 
   private:
     void run(const std::shared_ptr<runtime::PendingAnswer<void>>& started);
+    Status open();
+    void close();
     runtime::RuntimeHooks hooks();
+    void complete(ServiceStatus& /*status*/) override {}
+    void run_beside_loop(std::function<void()> work) override {
+        boost::asio::post(*worker_, std::move(work));
+    }
+    std::vector<std::string> pending_options() override { return {}; }
+    Result<ReloadVerdict> reload() override {
+        return fail(Errc::unsupported,
+                    "this service is part of another program, which configures it");
+    }
+    void stop(std::string_view reason, bool goodbye) override;
     void put_in_force(runtime::RuleBook rules, const ServeChange& change = {});
     void apply(const ServeChange& change, const runtime::Answer<void>& answer);
     void serve_unnamed(bool on, const runtime::Answer<void>& answer);
@@ -75,6 +89,8 @@ class DurabilityService::Impl {
     // Of the loop.
     runtime::RuleBook rules_;
     std::unique_ptr<Runtime> runtime_;
+    std::unique_ptr<boost::asio::thread_pool> worker_;  // both only with a control socket
+    std::unique_ptr<runtime::ControlSocket> socket_;
 
     std::mutex mutex_;  // guards the three below
     bool running_{false};
@@ -110,6 +126,7 @@ runtime::RuntimeHooks DurabilityService::Impl::hooks() {
     hooks.on_event = [this](const Event& event) {
         if (options_.events_to_stderr)
             std::ignore = std::fputs((to_line(event) + '\n').c_str(), stderr);
+        if (socket_) socket_->on_event();
         if (options_.on_event) options_.on_event(event);
     };
     hooks.on_failure = [this](const Error& error) {
@@ -118,7 +135,7 @@ runtime::RuntimeHooks DurabilityService::Impl::hooks() {
             failure_ = error;
         }
         // After the handler that found it.
-        boost::asio::post(runtime_->context(), [this] { runtime_->stop(); });
+        boost::asio::post(runtime_->context(), [this] { stop({}, false); });
         if (options_.on_failure) options_.on_failure(error);
     };
     return hooks;
@@ -128,9 +145,10 @@ runtime::RuntimeHooks DurabilityService::Impl::hooks() {
 void DurabilityService::Impl::run(const std::shared_ptr<runtime::PendingAnswer<void>>& started) {
     std::ignore = ::pthread_setname_np(::pthread_self(), "durab-loop");
     loop_ = std::this_thread::get_id();
-    auto runtime = Runtime::start(options_.config, hooks());
-    if (!runtime) return started->give(tl::unexpected(runtime.error()));
-    runtime_ = *std::move(runtime);
+    if (auto opened = open(); !opened) {
+        close();
+        return started->give(std::move(opened));
+    }
     {
         const std::lock_guard lock(mutex_);
         running_ = true;
@@ -142,9 +160,41 @@ void DurabilityService::Impl::run(const std::shared_ptr<runtime::PendingAnswer<v
         running_ = false;
         last_events_ = runtime_->events();
     }
+    close();
+}
+
+Status DurabilityService::Impl::open() {
+    // Before this thread gets its real-time settings.
+    if (options_.control_socket) worker_ = std::make_unique<boost::asio::thread_pool>(1);
+    auto runtime = Runtime::start(options_.config, hooks());
+    if (!runtime) return tl::unexpected(runtime.error());
+    runtime_ = *std::move(runtime);
+    if (!options_.control_socket) return {};
+    auto socket = runtime::ControlSocket::open(*runtime_, *this);
+    if (!socket) return tl::unexpected(socket.error());
+    socket_ = *std::move(socket);
+    return {};
+}
+
+void DurabilityService::Impl::close() {
+    socket_.reset();
+    worker_.reset();
     // Whoever still waits is answered by the end of what was posted.
     runtime_.reset();
     loop_ = std::thread::id{};
+}
+
+// `reason` is empty if the program knows of the stop.
+void DurabilityService::Impl::stop(std::string_view reason, bool goodbye) {
+    if (!reason.empty()) {
+        Event stopping;
+        stopping.kind = EventKind::Stopping;
+        stopping.fields = {{"reason", std::string(reason)}};
+        runtime_->report(std::move(stopping));
+    }
+    if (socket_) socket_->close();
+    if (goodbye) return runtime_->stop_goodbye();
+    runtime_->stop();
 }
 
 Error DurabilityService::Impl::not_running() const {
@@ -276,10 +326,7 @@ bool DurabilityService::Impl::is_running() {
 
 void DurabilityService::Impl::shutdown(std::optional<ShutdownMode> mode) {
     const bool goodbye = mode.value_or(options_.config.shutdown) == ShutdownMode::goodbye;
-    std::ignore = post([this, goodbye] {
-        if (goodbye) return runtime_->stop_goodbye();
-        runtime_->stop();
-    });
+    std::ignore = post([this, goodbye] { stop({}, goodbye); });
     // Its own end is nothing a thread can wait for.
     if (on_loop()) return;
     const std::lock_guard lock(joining_);

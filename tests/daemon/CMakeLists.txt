@@ -21,4 +21,5 @@ durabilityd_add_test(daemon_test PROGRAM daemon_tests LABELS daemon threads
 durabilityd_add_test(embedded_test PRIVATE_NETWORK LABELS daemon threads
     SOURCES embedded_test.cpp domain_sockets_test.cpp serve_change_test.cpp
     LIBS durability::runtime durability_test_fixtures
+    STARTS durabilityctl
     ENVIRONMENT ${checks_stack})

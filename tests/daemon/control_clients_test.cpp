@@ -1,8 +1,8 @@
 // Slow and hostile clients of the control socket: whoever asks properly is answered all the same.
 #include "base/unique_fd.hpp"
 #include "control/client.hpp"
-#include "daemon/control_server.hpp"
 #include "net/asio.hpp"
+#include "runtime/server/control_server.hpp"
 #include "support/scratch_folder.hpp"
 #include "support/wait_until.hpp"
 
@@ -22,7 +22,7 @@
 namespace control_clients_test {
 
 using namespace durability;
-using namespace durability::daemon;
+using namespace durability::runtime;
 using namespace std::chrono_literals;
 using Catch::Contains;
 

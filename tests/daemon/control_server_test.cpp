@@ -1,5 +1,5 @@
 // The server of the control socket: answers that come later, too late, or never.
-#include "daemon/control_server.hpp"
+#include "runtime/server/control_server.hpp"
 
 #include "base/unique_fd.hpp"
 #include "control/client.hpp"
@@ -22,7 +22,7 @@
 namespace control_server_test {
 
 using namespace durability;
-using namespace durability::daemon;
+using namespace durability::runtime;
 using namespace std::chrono_literals;
 using Catch::Contains;
 

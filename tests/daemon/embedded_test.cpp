@@ -4,6 +4,7 @@
 #include "durability/service.hpp"
 #include "net/udp_socket.hpp"
 #include "support/process.hpp"
+#include "support/run_tool.hpp"
 #include "support/scratch_folder.hpp"
 #include "support/wait_until.hpp"
 #include "wire/locator.hpp"
@@ -114,6 +115,47 @@ std::thread serve_on_hanging_disk(DurabilityService& service) {
 }
 
 }  // namespace
+
+TEST_CASE("durabilityctl operates an embedded service that offers the control socket") {
+    const test::ScratchFolder folder;
+    const std::string socket = folder.path() / "run/control.sock";
+    const auto tool = [&](std::vector<std::string> words) {
+        words.insert(words.end(), {"--socket", socket});
+        return test::run_program("durabilityctl", words, std::chrono::seconds{60}).output;
+    };
+    ServiceOptions options = options_in(folder);
+    {
+        const auto closed = DurabilityService::start(options);
+        REQUIRE(closed);
+        CHECK_FALSE(std::filesystem::exists(socket));
+    }
+    options.control_socket = true;
+    auto service = DurabilityService::start(options);
+    REQUIRE(service);
+    REQUIRE(service->serve(
+        "rt/map",
+        "nav_msgs::msg::dds_::OccupancyGrid_",
+        KeyedChoice::no,
+        {.contract = {}, .weakest = ServeKind::transient_local, .storage = StorageChoice::disk}));
+    std::ignore = folder.write("m.pgm", "P2\n2 1\n255\n0 254\n");
+    const std::string map = folder.write("m.yaml",
+                                         "{image: m.pgm, resolution: 1, origin: [0, 0, 0], negate: "
+                                         "0, occupied_thresh: 0.6, free_thresh: 0.2}");
+    using Catch::Contains;
+    CHECK_THAT(tool({"import", map}), Contains("imported"));
+    CHECK_THAT(tool({"status"}), Contains("1 survives a reboot"));
+    CHECK_THAT(tool({"echo", "/map"}), Contains("width: 2"));
+    CHECK_THAT(tool({"metrics"}), Contains("durabilityd_"));
+    CHECK_THAT(tool({"keep", "/map"}), Contains("its program sets the rules"));
+    CHECK_THAT(tool({"reload"}), Contains("part of another program"));
+    if (GENERATE(false, true)) {
+        tool({"stop"});
+        CHECK(test::wait_until([&] { return !service->is_running(); }, patience));
+        CHECK(std::ranges::count(service->events(), EventKind::Stopping, &Event::kind) == 1);
+    }
+    service->shutdown();
+    CHECK_FALSE(std::filesystem::exists(socket));
+}
 
 TEST_CASE("the library writes its events to stderr only on request") {
     const test::ScratchFolder folder;

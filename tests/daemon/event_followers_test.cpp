@@ -1,4 +1,4 @@
-#include "daemon/event_followers.hpp"
+#include "runtime/server/event_followers.hpp"
 
 #include "support/wait_until.hpp"
 
@@ -9,7 +9,7 @@
 namespace event_followers_test {
 
 using namespace durability;
-using namespace durability::daemon;
+using namespace durability::runtime;
 using namespace std::chrono_literals;
 
 namespace {

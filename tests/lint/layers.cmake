@@ -16,17 +16,18 @@ set(may_store model base)
 set(may_config types wire host model base)
 set(may_service participant security discovery rtps types wire store config model base)
 set(may_net participant security discovery rtps types wire host model base)
-set(may_runtime net service participant security discovery rtps types wire store config host model base)
+set(may_runtime control net service participant security discovery rtps types wire store config host model base)
 set(may_control model base)
 set(may_exchange model base)
 set(may_state exchange control store config types wire model base)
 set(may_daemon runtime security net control config host model base)
 set(may_durabilityctl state store config control exchange types wire host model base)
+set(may_preload)
 set(may_fleet state security config control exchange types model base)
 # The library durability_ctl_caller, which both programs link.
 set(shared_with_fleet "\"durabilityctl/sources/(child_program|ros_environment)\\.hpp\"")
 set(layers base model host wire types rtps discovery security participant store config service net runtime control exchange
-    state daemon durabilityctl fleet)
+    state daemon durabilityctl fleet preload)
 
 # The sub-folders of a layer, lowest first; "." is the layer's own folder. A file includes only its own folder and
 # lower ones, so folders that share a level do not include each other.

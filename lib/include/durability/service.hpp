@@ -32,7 +32,7 @@
 namespace durability {
 
 struct ServiceOptions {
-    Config config;  // but for log, control and metrics, which are of the daemon alone
+    Config config;  // but for log and metrics, which are of the daemon alone
     // Whether topics are served that neither a rule of the configuration nor a call of serve()
     // names: those with a writer that offers TRANSIENT or PERSISTENT.
     bool auto_discovery{true};
@@ -45,6 +45,10 @@ struct ServiceOptions {
     // Whether each event is also written to stderr, as the line of to_line(). A stderr that blocks
     // stalls the service.
     bool events_to_stderr{false};
+    // Whether durabilityctl works on this service, with --socket RUNTIME_DIRECTORY/control.sock.
+    // The program's user and group may then read and change all topics, and stop the service.
+    // `keep`, `forget` and `reload` are refused, because the rules are the program's.
+    bool control_socket{false};
 };
 
 // How a topic is served that serve() names. Where its writers differ, those that offer less than

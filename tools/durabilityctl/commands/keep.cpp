@@ -179,6 +179,9 @@ Outcome for_each_meaning(const Arguments& arguments,
                          Outcome (&act)(const Arguments&, const KeepRule&)) {
     const auto status = ask_topics(arguments, arguments.words.front());
     if (!status) return tl::unexpected(status.error());
+    if (status->rules_directory.empty())
+        return fail(Errc::unsupported,
+                    "this service reads no rule files; its program sets the rules");
     const auto topics = select(arguments, *status);
     if (!topics) return tl::unexpected(topics.error());
     if (std::error_code error; !fs::is_directory(status->rules_directory, error)) {

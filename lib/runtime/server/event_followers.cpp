@@ -1,4 +1,4 @@
-#include "daemon/event_followers.hpp"
+#include "runtime/server/event_followers.hpp"
 
 #include "base/clock.hpp"
 
@@ -6,7 +6,7 @@
 #include <iterator>
 #include <utility>
 
-namespace durability::daemon {
+namespace durability::runtime {
 namespace {
 
 // Events often come in bunches; and whoever makes many of them does not make as many answers.
@@ -90,4 +90,4 @@ void EventFollowers::arm() {
     });
 }
 
-}  // namespace durability::daemon
+}  // namespace durability::runtime

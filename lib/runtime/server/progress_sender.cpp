@@ -1,4 +1,4 @@
-#include "daemon/progress_sender.hpp"
+#include "runtime/server/progress_sender.hpp"
 
 #include "control/protocol.hpp"
 
@@ -7,7 +7,7 @@
 #include <tuple>
 #include <utility>
 
-namespace durability::daemon {
+namespace durability::runtime {
 
 bool ProgressSender::send(boost::asio::local::stream_protocol::socket& socket) {
     const std::uint64_t before = std::exchange(seen_, traffic_());
@@ -24,4 +24,4 @@ bool ProgressSender::send(boost::asio::local::stream_protocol::socket& socket) {
     return true;
 }
 
-}  // namespace durability::daemon
+}  // namespace durability::runtime

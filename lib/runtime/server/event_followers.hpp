@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-namespace durability::daemon {
+namespace durability::runtime {
 
 class EventFollowers {
   public:
@@ -62,4 +62,4 @@ class EventFollowers {
     MonoTime look_at_{MonoTime::max()};
 };
 
-}  // namespace durability::daemon
+}  // namespace durability::runtime

@@ -10,7 +10,7 @@
 #include <cstdint>
 #include <functional>
 
-namespace durability::daemon {
+namespace durability::runtime {
 
 class ProgressSender {
   public:
@@ -30,4 +30,4 @@ class ProgressSender {
     std::uint64_t seen_;
 };
 
-}  // namespace durability::daemon
+}  // namespace durability::runtime

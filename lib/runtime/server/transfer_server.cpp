@@ -1,12 +1,12 @@
-#include "daemon/transfer_server.hpp"
+#include "runtime/server/transfer_server.hpp"
 
 #include "base/clock.hpp"
-#include "daemon/transfer_session.hpp"
+#include "runtime/server/transfer_session.hpp"
 
-namespace durability::daemon {
+namespace durability::runtime {
 
 struct TransferServer::FeedWait {
-    runtime::Transfers& transfers;
+    Transfers& transfers;
     std::string known_state;
     std::optional<FleetTopics> fleet;
     MonoTime until;
@@ -46,12 +46,12 @@ void TransferServer::look(const std::shared_ptr<FeedWait>& wait, Duration delay)
 
 void TransferServer::take(const control::Request& request, UniqueFd socket, std::string input) {
     std::erase_if(sessions_, [](const auto& session) { return session->has_ended(); });
-    const auto session = std::make_shared<TransferSession>(
-        runtime_.context(),
-        std::move(socket),
-        request,
-        std::move(input),
-        std::bind_front(&runtime::Runtime::disk_traffic, &runtime_));
+    const auto session =
+        std::make_shared<TransferSession>(runtime_.context(),
+                                          std::move(socket),
+                                          request,
+                                          std::move(input),
+                                          std::bind_front(&Runtime::disk_traffic, &runtime_));
     const bool is_full = sessions_.size() >= max_sessions;
     sessions_.insert(session);
     const auto transfers = runtime_.transfers(request.domain);
@@ -67,4 +67,4 @@ void TransferServer::close() {
         session->end();
 }
 
-}  // namespace durability::daemon
+}  // namespace durability::runtime

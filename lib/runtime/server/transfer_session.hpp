@@ -4,8 +4,8 @@
 
 #include "base/unique_fd.hpp"
 #include "control/protocol.hpp"
-#include "daemon/progress_sender.hpp"
 #include "net/asio.hpp"
+#include "runtime/server/progress_sender.hpp"
 #include "runtime/transfers.hpp"
 
 #include <boost/asio/local/stream_protocol.hpp>
@@ -16,7 +16,7 @@
 #include <optional>
 #include <string>
 
-namespace durability::daemon {
+namespace durability::runtime {
 
 class TransferSession : public std::enable_shared_from_this<TransferSession> {
   public:
@@ -27,7 +27,7 @@ class TransferSession : public std::enable_shared_from_this<TransferSession> {
                     std::string input,
                     ProgressSender::Traffic traffic);
 
-    void start(runtime::Transfers& transfers);
+    void start(Transfers& transfers);
     // Sends the error as the last line.
     void refuse(const Error& error);
     void end();
@@ -51,7 +51,7 @@ class TransferSession : public std::enable_shared_from_this<TransferSession> {
     void read_bytes(std::size_t count, std::function<void(Buffer)> done);
 
     void fetch();
-    void on_piece(Result<runtime::Transfers::Piece> piece);
+    void on_piece(Result<Transfers::Piece> piece);
 
     void on_description(const Buffer& bytes);
     void read_command();
@@ -66,15 +66,15 @@ class TransferSession : public std::enable_shared_from_this<TransferSession> {
     Duration idle_time_;
     MonoTime active_;
     control::Request request_;
-    runtime::Transfers* transfers_{nullptr};
+    Transfers* transfers_{nullptr};
     std::string input_;
     std::deque<Output> output_;         // the first is being written
     bool is_finishing_{false};          // the last line is in `output_`
     std::size_t at_store_{0};           // unanswered questions
-    runtime::Transfers::Piece cursor_;  // of a get, without bytes
+    Transfers::Piece cursor_;           // of a get, without bytes
     std::optional<std::uint64_t> put_;  // until the commit is asked for
     std::optional<control::Command>
         waiting_;  // `data` or `commit`: what follows when there is room
 };
 
-}  // namespace durability::daemon
+}  // namespace durability::runtime

@@ -1,9 +1,9 @@
-#include "daemon/transfer_session.hpp"
+#include "runtime/server/transfer_session.hpp"
 
 #include "base/clock.hpp"
 #include "base/text.hpp"
 #include "control/protocol.hpp"
-#include "daemon/control_server.hpp"
+#include "runtime/server/control_server.hpp"
 
 #include <boost/asio/read.hpp>
 #include <boost/asio/read_until.hpp>
@@ -12,7 +12,7 @@
 
 #include <algorithm>
 
-namespace durability::daemon {
+namespace durability::runtime {
 namespace {
 
 // Asio's default completion condition would move 64 KiB at a time.
@@ -40,7 +40,7 @@ TransferSession::TransferSession(boost::asio::io_context& context,
     socket_.set_option(boost::asio::socket_base::send_buffer_size(control::largest_piece), error);
 }
 
-void TransferSession::start(runtime::Transfers& transfers) {
+void TransferSession::start(Transfers& transfers) {
     transfers_ = &transfers;
     watch();
     tick();
@@ -153,7 +153,7 @@ void TransferSession::fetch() {
                     });
 }
 
-void TransferSession::on_piece(Result<runtime::Transfers::Piece> piece) {
+void TransferSession::on_piece(Result<Transfers::Piece> piece) {
     if (!piece) return refuse(piece.error());
     const bool is_first = !std::exchange(cursor_.snapshot, piece->snapshot);
     if (const auto description = is_first ? decode_description(piece->bytes) : std::nullopt)
@@ -239,4 +239,4 @@ void TransferSession::resume_put() {
     });
 }
 
-}  // namespace durability::daemon
+}  // namespace durability::runtime

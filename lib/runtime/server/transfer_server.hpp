@@ -13,7 +13,7 @@
 #include <set>
 #include <string>
 
-namespace durability::daemon {
+namespace durability::runtime {
 
 class TransferSession;
 
@@ -24,7 +24,7 @@ class TransferServer {
     static constexpr std::chrono::milliseconds feed_period{200};
     static constexpr std::chrono::milliseconds feed_wait{5'000};
 
-    explicit TransferServer(runtime::Runtime& runtime) : runtime_(runtime) {}
+    explicit TransferServer(Runtime& runtime) : runtime_(runtime) {}
     TransferServer(const TransferServer&) = delete;
     TransferServer& operator=(const TransferServer&) = delete;
     ~TransferServer() { close(); }
@@ -39,11 +39,11 @@ class TransferServer {
     struct FeedWait;
     void look(const std::shared_ptr<FeedWait>& wait, Duration delay);
 
-    runtime::Runtime& runtime_;
+    Runtime& runtime_;
     std::set<std::shared_ptr<TransferSession>> sessions_;
     MonoTime last_feed_{MonoTime::min()};
     // Handlers that the loop runs after close() do nothing.
     std::shared_ptr<bool> is_open_{std::make_shared<bool>(true)};
 };
 
-}  // namespace durability::daemon
+}  // namespace durability::runtime

@@ -1,4 +1,4 @@
-#include "daemon/control_server.hpp"
+#include "runtime/server/control_server.hpp"
 
 #include "base/clock.hpp"
 #include "net/asio.hpp"
@@ -17,7 +17,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-namespace durability::daemon {
+namespace durability::runtime {
 namespace {
 
 namespace asio = boost::asio;
@@ -344,4 +344,4 @@ void ControlServer::close() {
     impl_->close();
 }
 
-}  // namespace durability::daemon
+}  // namespace durability::runtime

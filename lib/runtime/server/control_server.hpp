@@ -5,7 +5,7 @@
 
 #include "base/unique_fd.hpp"
 #include "control/protocol.hpp"
-#include "daemon/progress_sender.hpp"
+#include "runtime/server/progress_sender.hpp"
 
 #include <chrono>
 #include <functional>
@@ -16,7 +16,7 @@ namespace boost::asio {
 class io_context;
 }
 
-namespace durability::daemon {
+namespace durability::runtime {
 
 class ControlServer {
   public:
@@ -64,4 +64,4 @@ class ControlServer {
     std::shared_ptr<Impl> impl_;
 };
 
-}  // namespace durability::daemon
+}  // namespace durability::runtime
