@@ -80,7 +80,8 @@ class ProfileFinder {
         return is_read ? path : std::string();
     }
 
-    // Fast DDS 3 has renamed the variable and the default file. ROS 2 still takes the old variable.
+    // Fast DDS 3 has renamed the variable and the default file. Kilted and Lyrical still take the
+    // old variable.
     void find_fastdds() {
         constexpr const char* old_variable = "FASTRTPS_DEFAULT_PROFILES_FILE";
         constexpr const char* new_variable = "FASTDDS_DEFAULT_PROFILES_FILE";
@@ -88,6 +89,12 @@ class ProfileFinder {
         const std::string new_default = default_file_named("DEFAULT_FASTDDS_PROFILES.xml");
         const bool has_old = !value(old_variable).empty();
         const bool has_new = !value(new_variable).empty();
+        const std::string distro = value("ROS_DISTRO");
+        const auto note_ignored = [&](const char* ignored, const char* read) {
+            if (value(ignored) == value(read)) return;
+            nodes_.notes.push_back(
+                fmt::format("{} is ignored: ROS 2 {} reads only {}.", ignored, distro, read));
+        };
         switch (context_.release) {
             case RosRelease::unknown:
                 add_fastdds(old_variable, old_default);
@@ -96,17 +103,15 @@ class ProfileFinder {
             case RosRelease::until_humble:
             case RosRelease::iron_or_jazzy:
                 add_fastdds(old_variable, old_default);
-                if (has_new && value(new_variable) != value(old_variable)) {
-                    nodes_.notes.push_back(fmt::format("{} is ignored: ROS 2 {} reads only {}.",
-                                                       new_variable,
-                                                       value("ROS_DISTRO"),
-                                                       old_variable));
-                }
+                if (has_new) note_ignored(new_variable, old_variable);
                 break;
-            case RosRelease::since_kilted:
-                if (has_old) add_fastdds(old_variable, new_default);
-                if (has_new || !has_old) add_fastdds(new_variable, new_default);
+            case RosRelease::since_kilted: {
+                const bool reads_old = has_old && (distro == "kilted" || distro == "lyrical");
+                if (reads_old) add_fastdds(old_variable, new_default);
+                if (has_new || !reads_old) add_fastdds(new_variable, new_default);
+                if (has_old && !reads_old) note_ignored(old_variable, new_variable);
                 break;
+            }
         }
         if (profiles_.empty() && is_fastdds_expected()) add_fastdds_without_files();
     }

@@ -218,6 +218,7 @@ TEST_CASE("the release of ROS 2 decides which files of Fast DDS count") {
     check({old_file, new_file}, "network.peers=old,new");
     check({old_file, new_file, "ROS_DISTRO=jazzy"}, "network.peers=old", "jazzy reads only");
     check({old_file, "ROS_DISTRO=kilted"}, "network.peers=old");
+    check({old_file, new_file, "ROS_DISTRO=rolling"}, "network.peers=new", "rolling reads only");
     check({new_file, "ROS_DISTRO=lyrical"}, "network.peers=new");
     check({new_file, "RMW_IMPLEMENTATION=rmw_cyclonedds_cpp"}, "");
     check({"FASTDDS_DEFAULT_PROFILES_FILE=" + directory.write("c.xml", "<CycloneDDS/>")},
