@@ -10,6 +10,7 @@
   <buildtool_depend>cmake</buildtool_depend>
   <buildtool_depend>pkg-config</buildtool_depend>
 
+  <build_depend>cyclonedds</build_depend>
   <build_depend>libboost-dev</build_depend>
   <build_depend>nlohmann-json-dev</build_depend>
   <depend>fmt</depend>

@@ -1,2 +1,3 @@
 add_subdirectory(durabilityctl)
 add_subdirectory(fleet)
+add_subdirectory(preload)

@@ -37,6 +37,7 @@ if [ "${1:-}" = --inside ]; then
     [ ! -s $told ] || fail "systemctl was called although no systemd runs"
     /usr/sbin/durabilityd --check-config --quiet || fail "the configuration as installed is refused"
     /usr/bin/durabilityctl --version >/dev/null || fail "durabilityctl does not run"
+    /usr/bin/durabilityctl exec grep -q libdurability-preload /proc/self/maps || fail "exec preloads nothing"
     journalctl --no-pager --list-catalog >/catalog 2>&1 || fail "journalctl has no catalog"
     grep -q durabilityd /catalog || fail "the catalog was not taken in"
 
@@ -121,6 +122,7 @@ holds "$package" <<'FILES'
 drwxr-xr-x root/root /etc/durabilityd/conf.d/
 -rw-r--r-- root/root /etc/durabilityd/conf.d/zz-ros2.yaml
 -rwxr-xr-x root/root /usr/bin/durabilityctl
+-rw-r--r-- root/root /usr/lib/durabilityd/libdurability-preload.so
 -rw-r--r-- root/root /usr/lib/systemd/catalog/durabilityd.catalog
 -rw-r--r-- root/root /usr/lib/systemd/system/durabilityd-chrony.service
 -rw-r--r-- root/root /usr/lib/systemd/system/durabilityd.service

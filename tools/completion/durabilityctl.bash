@@ -108,6 +108,7 @@ _durabilityctl() {
         usage=$(_durabilityctl_help "$program" "$command" | head -n 1)
         case $usage in
             *TOPIC*) _durabilityctl_topics "$program" topics "${where[@]}" ;;
+            *PROGRAM*) mapfile -t COMPREPLY < <(compgen -c -- "$cur") ;;
             *FILE*) _filedir mcap ;;
             *PATH*) _filedir '@(mcap|db3|zstd|yaml|yml)' ;;
         esac

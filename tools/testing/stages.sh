@@ -5,7 +5,7 @@
 
 no_documents=':!*.md :!*.png'
 documents='man *.md LICENSE'
-product="lib daemon tools/durabilityctl tools/fleet config systemd CMakeLists.txt $no_documents"
+product="lib daemon tools/durabilityctl tools/fleet tools/preload config systemd CMakeLists.txt $no_documents"
 build_rules='CMakePresets.json tools/build tools/common.sh tools/packages'
 runner='tools/test tools/testing'
 suites="tests :!tests/bench :!tests/package :!tests/lint $no_documents"

@@ -19,3 +19,11 @@ target_link_libraries(client_fastdds_support PUBLIC peer_common fastcdr durabili
 
 add_executable(client_fastdds fastdds_client.cpp)
 target_link_libraries(client_fastdds PRIVATE client_fastdds_support)
+
+add_library(unmodified_client MODULE unmodified_client.cpp)
+target_link_libraries(unmodified_client PRIVATE peers_cyclone_types durability_warnings)
+set_target_properties(unmodified_client PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+add_executable(loader_client loader_client.cpp)
+target_link_libraries(loader_client PRIVATE durability_warnings ${CMAKE_DL_LIBS})
+add_dependencies(loader_client unmodified_client)
+add_dependencies(interop_tests loader_client)

@@ -108,6 +108,7 @@ Outcome run_history(const Arguments& arguments);
 Outcome run_rollback(const Arguments& arguments);
 Outcome run_pin(const Arguments& arguments);
 Outcome run_unpin(const Arguments& arguments);
+Outcome run_exec(const Arguments& arguments);
 Outcome run_sync(const Arguments& arguments);
 Outcome run_remove_member(const Arguments& arguments);
 Outcome run_wait(const Arguments& arguments);

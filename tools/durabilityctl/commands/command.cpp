@@ -14,6 +14,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 namespace durability::ctl {
 namespace {
@@ -167,6 +168,14 @@ constexpr std::array all_commands{
             1,
             "socket domain timeout",
             run_wait},
+    Command{"Data",
+            "exec",
+            "PROGRAM...",
+            "Run a Cyclone DDS program so that no sample is lost.",
+            1,
+            SIZE_MAX,
+            "timeout",
+            run_exec},
     Command{"Data",
             "sync",
             "[COUNT]",
@@ -323,10 +332,23 @@ po::options_description described() {
     return options;
 }
 
+// All that follows the program of `exec` belongs to that program.
+Texts with_program_set_apart(Texts words) {
+    bool is_exec = false;
+    for (auto word = words.begin(); word != words.end() && *word != "--"; ++word) {
+        if (*word == "--timeout" && word + 1 != words.end()) {
+            ++word;
+        } else if (!word->starts_with('-')) {
+            if (is_exec) words.insert(word, "--");
+            if (std::exchange(is_exec, true) || *word != "exec") break;
+        }
+    }
+    return words;
+}
+
 // `--version` asks for the program's version, unless a command that takes it precedes or follows
 // it, and it has a value.
-Texts with_version_resolved(int argc, const char* const* argv) {
-    Texts words(argv + std::min(argc, 1), argv + argc);
+Texts with_version_resolved(Texts words) {
     const auto end = std::ranges::find(words, "--");
     const auto takes_version = [](const std::string& word) {
         const Command* const command = find_command(word);
@@ -460,7 +482,8 @@ Result<Arguments> parse_arguments(int argc, const char* const* argv) {
         words.add("word", -1);
         const po::options_description options = described();
         po::variables_map map;
-        po::store(po::command_line_parser(with_version_resolved(argc, argv))
+        const Texts typed(argv + std::min(argc, 1), argv + argc);
+        po::store(po::command_line_parser(with_version_resolved(with_program_set_apart(typed)))
                       .options(options)
                       .positional(words)
                       .style(unix_style & ~allow_guessing)

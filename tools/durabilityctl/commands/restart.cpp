@@ -24,7 +24,7 @@ std::optional<std::vector<std::string>> pending_options(const std::string& socke
 }
 
 void warn_of_pending_restart(const Command& command, const Arguments& arguments) {
-    constexpr std::array<std::string_view, 2> needing_no_warning{"setup", "stop"};
+    constexpr std::array<std::string_view, 3> needing_no_warning{"exec", "setup", "stop"};
     if (!arguments.state_dir.empty() || (command.name == "status" && !arguments.json) ||
         std::ranges::count(needing_no_warning, command.name) > 0)
         return;
