@@ -180,6 +180,7 @@ void fields(const Visitor& v, ReaderStatus& reader, std::uint32_t domain) {
     v.optional_name("cure", reader.cure);
     v.field("resent", reader.resent);
     v.optional_name("resend_reason", reader.resend_reason);
+    v.optional("match_time_ns", reader.match_time);
 }
 
 static void fields(const Visitor& v, LimitStatus& limit, std::uint32_t domain) {
@@ -328,6 +329,10 @@ void fields(const Visitor& v, ServiceStatus& status, Command command) {
     table(all || command == Command::writers, "writers", &DomainStatus::writers);
     table(all || command == Command::readers, "readers", &DomainStatus::readers);
     table(command == Command::limits, "limits", &DomainStatus::limits);
+    const bool has_departed = std::ranges::any_of(status.domains, [](const DomainStatus& domain) {
+        return !domain.departed_readers.empty();
+    });
+    table(all && has_departed, "departed_readers", &DomainStatus::departed_readers);
     table(all && has_maps, "map_versions", &DomainStatus::map_versions);
 }
 

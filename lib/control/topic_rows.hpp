@@ -18,6 +18,7 @@ inline void keep_rows_of(const std::vector<std::string>& topics, ServiceStatus& 
         std::erase_if(domain.not_kept, is_other);
         std::erase_if(domain.writers, is_other);
         std::erase_if(domain.readers, is_other);
+        std::erase_if(domain.departed_readers, is_other);
     }
 }
 

@@ -211,6 +211,7 @@ struct ReaderStatus {
     // Samples that the reader may have had already, and why the last of them were sent.
     std::uint64_t resent{0};
     std::string resend_reason;
+    std::chrono::nanoseconds match_time{0};  // since 1970 UTC; zero: not reported
 };
 
 // A limit of the configuration: how much of it is used, and how often it refused something.
@@ -305,6 +306,8 @@ struct DomainStatus {
     std::optional<DiskSpace> disk_space{};  // nothing: not reported
     std::optional<BackupStatus> backup{};   // nothing: no fleet link has reported
     std::vector<DomainConcern> concerns{};
+    // The latest that were sent samples and have gone; EndpointOwner::end_time says when.
+    std::vector<ReaderStatus> departed_readers{};
 };
 
 struct ServiceStatus {

@@ -55,8 +55,10 @@ void DomainService::take_samples(Now now) {
 }
 
 void DomainService::settle_publishers(Now now) {
-    for (const Guid& endpoint : graph_->take_news())
+    for (const Guid& endpoint : graph_->take_news()) {
         ingest_->writers().on_described(endpoint);
+        departed_.on_described(view(), endpoint);
+    }
     if (graph_->take_has_new_tool()) replay_->writers().on_tool_found();
     // While the store takes no more, a successor's samples have not been submitted.
     if (context_.store_blocked) return;
@@ -292,8 +294,11 @@ void DomainService::on_replay_event(const participant::ParticipantEvent& event, 
         }
         topics_->note_reader_type(found->data, now);
         diagnostics_->on_reader_found(found->data, now.mono);
+        if (found->data.qos.durability != DurabilityKind::volatile_)
+            departed_.on_found(view(), found->data.guid, now);
     } else if (const auto* lost = std::get_if<discovery::ReaderLost>(&event)) {
         diagnostics_->on_reader_lost(lost->guid);
+        departed_.on_lost(view(), lost->guid, now);
     } else if (const auto* gone = std::get_if<discovery::ParticipantLost>(&event)) {
         services_->on_participant_lost(gone->prefix, gone->reason, now);
     } else if (const auto* peer = std::get_if<discovery::ParticipantFound>(&event)) {

@@ -369,7 +369,8 @@ DomainView DomainService::view() const {
             *cover_,
             replay_->facts(),
             *launches_,
-            *replication_};
+            *replication_,
+            departed_};
 }
 
 }  // namespace durability::service

@@ -20,7 +20,7 @@
 #include "service/peers/secured_peers.hpp"
 #include "service/replay/rate_limit.hpp"
 #include "service/replication/order.hpp"
-#include "service/report/report.hpp"
+#include "service/report/departed_readers.hpp"
 #include "service/ros/ros_graph.hpp"
 #include "service/rules/contract_resolver.hpp"
 #include "service/rules/group_types.hpp"
@@ -213,6 +213,7 @@ class DomainService {
     std::unique_ptr<SpaceReclaimer> reclaimer_;
     std::unique_ptr<DiagnosticsWriter> diagnostics_;
     std::unique_ptr<BackupWatch> backup_;
+    DepartedReaders departed_;
     std::optional<Locator> twin_;
     std::uint64_t store_events_{0};
     MonoTime announce_due_{MonoTime::max()};

@@ -81,6 +81,7 @@ class DaemonState final : public StateSource {
     }
 
     Result<TopicHistory> history(const std::string& topic) override {
+        if (stored_) return stored_->history(topic);
         auto all = control::history(daemon_, topic);
         if (!all) return tl::unexpected(all.error());
         if (all->domains.empty()) return fail(Errc::internal, "the daemon has named no domain");

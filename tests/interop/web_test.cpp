@@ -1,8 +1,8 @@
 // `durabilityctl web` beside a real daemon: what it answers over a connection, and what a browser
 // makes of it.
+#include "browser.hpp"
 #include "harness.hpp"
 
-#include "support/file_content.hpp"
 #include "support/places.hpp"
 #include "support/skip.hpp"
 
@@ -14,7 +14,8 @@
 #include <bit>
 #include <cstdlib>
 #include <fstream>
-#include <initializer_list>
+#include <functional>
+#include <random>
 #include <thread>
 
 #include <arpa/inet.h>
@@ -229,133 +230,215 @@ TEST_CASE("only the address that web has printed opens the page", "[web]") {
     }
 }
 
-// What a browser has after it loaded the page; or a picture of it, in a file.
-std::string open_in_browser(const World& world, const std::string& address, Words options) {
-    const std::string profile = (world.directory() / "profile").string();
-    options.insert(options.end(),
-                   {"--headless=new",
-                    "--no-sandbox",
-                    "--disable-gpu",
-                    "--disable-dev-shm-usage",
-                    "--disable-background-networking",
-                    "--no-first-run",
-                    "--hide-scrollbars",
-                    "--virtual-time-budget=4000",
-                    "--user-data-dir=" + profile,
-                    address});
-    Process browser({"chromium", std::move(options), {"HOME=" + profile}});
-    return browser.wait(patience) ? browser.output() : "chromium does not end";
+bool lacks_browser() {
+    const bool is_installed = Browser::is_installed();
+    if (!is_installed) test::skip_test("chromium is not installed");
+    return !is_installed;
 }
 
-std::string browse(const World& world, const Web& web, const std::string& page, Words options) {
-    return open_in_browser(world, web.address() + page, std::move(options));
+std::string page_of(const World& world, const Web& web, std::string_view topic = "rt/map") {
+    return fmt::format("{}#/topic/{}/{}", web.address(), world.domain(), topic);
 }
 
-// Lays out what the browser has drawn in a frame of 400 px, with a long name in place of /map.
-// Reports each element that sticks out, and each pair of cells that overlap.
-std::string layout_at_400_px(const World& world, std::string drawn) {
-    drawn = drawn.substr(drawn.find("<body>"));
-    drawn.resize(drawn.find("</body>"));
-    drawn.replace(drawn.find(">/map<"), 6, ">/warehouse_north/robot_17/slam_toolbox/map_updates<");
-    std::ofstream(world.directory() / "page.html")
-        << "<!doctype html><meta charset=utf-8><style>"
-        << test::content_of(test::source_path("tools/durabilityctl/web/page.css")) << "</style>"
-        << drawn << R"(<script>
-        const boxOf = one => { const r = new Range(); r.selectNodeContents(one); return r.getBoundingClientRect(); };
-        const faults = [...document.querySelectorAll('main *:not(thead *)')]
-            .filter(one => one.getBoundingClientRect().right > 400).map(one => one.tagName);
-        const cells = [...document.querySelectorAll('td')].map(boxOf);
-        cells.forEach((a, i) => cells.slice(0, i).forEach(b => {
-            if (a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom) faults.push('overlap');
-        }));
-        parent.postMessage(`${innerWidth} px: ${faults.join(' ') || 'fits'}`, '*');</script>)";
-    std::ofstream(world.directory() / "frame.html")
-        << "<script>onmessage = event => { document.title = event.data; };</script>"
-           "<iframe src=page.html width=400 height=2000></iframe>";
-    return open_in_browser(
-        world, "file://" + (world.directory() / "frame.html").string(), {"--dump-dom"});
+// Both pages follow the server once a second, so they must meet.
+void check_equals_fresh(Browser& browser, Browser::Page& open) {
+    Browser::Page fresh(browser, open.evaluate("location.href"));
+    const std::string all = "document.title + document.body.innerHTML";
+    std::string ours;
+    std::string theirs;
+    std::ignore = test::wait_until(
+        [&] { return (ours = open.evaluate(all)) == (theirs = fresh.evaluate(all)); }, patience);
+    REQUIRE(ours == theirs);
 }
 
-TEST_CASE("a browser shows the versions of a map side by side", "[web][cpu:50]") {
-    if (std::system("command -v chromium >/dev/null") != 0) {  // NOLINT(concurrency-mt-unsafe)
-        test::skip_test("chromium is not installed");
-        return;
+// What sticks out of the window, the cells that overlap, the names that break within a word, and
+// the pictures that are too high.
+void check_layout(Browser::Page& page) {
+    for (const int width : {390, 768, 1'200}) {
+        page.resize(width, 900);
+        CAPTURE(width);
+        CHECK(page.evaluate(R"((() => {
+            const all = (selector) => [...document.querySelectorAll(selector)];
+            const range = (node) => { const one = new Range(); one.selectNodeContents(node); return one; };
+            const cells = all('td').slice(0, 100).map((cell) => range(cell).getBoundingClientRect());
+            const overlap = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+            return [
+                document.documentElement.scrollWidth > innerWidth && 'scrolls sideways',
+                cells.some((a, i) => cells.slice(0, i).some((b) => overlap(a, b))) && 'overlap',
+                all('td a').some((a) => [...a.childNodes].some((part) => !/ /.test(part.data) && range(part).getClientRects().length > 1)) && 'broken name',
+                all('img').some((picture) => picture.height > 500) && 'high picture',
+            ].filter((fault) => fault).join() || 'fits';
+        })())") == "fits");
     }
+}
+
+void import_map(const World& world, const std::string& topic, int width, int height, char shade) {
+    std::ofstream(world.directory() / "m.pgm", std::ios::binary)
+        << fmt::format("P5\n{} {}\n255\n", width, height)
+        << std::string(static_cast<std::size_t>(width) * static_cast<std::size_t>(height), shade);
+    std::ofstream(world.directory() / "m.yaml")
+        << "{image: m.pgm, resolution: 0.05, origin: [0, 0, 0], negate: 0, occupied_thresh: 0.65, "
+           "free_thresh: 0.2}";
+    REQUIRE_THAT(run_tool(world,
+                          {"import",
+                           world.directory() / "m.yaml",
+                           "--topic",
+                           topic,
+                           "--domain",
+                           std::to_string(world.domain())}),
+                 Contains("imported"));
+}
+
+TEST_CASE("an open page equals a fresh one after each event of a day", "[web][cpu:50]") {
+    if (lacks_browser()) return;
+    // NOLINTNEXTLINE(concurrency-mt-unsafe)
+    const char* const seed = std::getenv("DURABILITYD_SIM_SEED");
+    std::mt19937 random(seed == nullptr ? 1U : static_cast<unsigned>(std::stoul(seed)));
     World world(all_latched);
     world.start_daemon();
     const Web web(world);
-    publish_map(world, 5);
-    publish_map(world);
-    CHECK_THAT(run_tool_until(world, {"history", "/map"}, {"\n1 "}), Contains("\n1 "));
-    const std::string id = fmt::format("{}/rt/map", world.domain());
-    CHECK_THAT(web.get_until("/api/messages?" + id, {"Version 1"}), Contains("rollback /map 1"));
-    const std::string drawn = browse(world, web, "#/topic/" + id, {"--dump-dom"});
-    REQUIRE_THAT(drawn, Contains("id=\"versions\""));
-    const std::string cards = drawn.substr(drawn.find("id=\"versions\""));
-    CHECK_THAT(cards.substr(0, cards.find("Version 1")),
-               Contains("Current") && Contains("<canvas"));
-    CHECK_THAT(cards.substr(cards.find("Version 1")), Contains("<canvas"));
-    CHECK_THAT(layout_at_400_px(world, drawn), Contains("<title>400 px: fits</title>"));
+    Browser browser;
+    Browser::Page topics(browser, web.address());
+    Browser::Page map(browser, page_of(world, web));
+    std::uint32_t aisle = 1;
+    const auto publish = [&] {
+        const std::string newest = "document.querySelector('#messages img').src";
+        const std::string before = map.evaluate(newest);
+        publish_map(world, ++aisle);
+        CHECK(test::wait_until([&] { return map.evaluate(newest) != before; }, patience));
+    };
+    publish();
+    publish();
+    std::vector<std::pair<std::string, std::function<void()>>> events{
+        {"another run crashes", publish},
+        {"pin",
+         [&] {
+             run_tool(world, {"pin", "/map"});
+             CHECK_THAT(map.text_with("pinned"), Contains("pinned"));
+         }},
+        {"a short-lived subscriber",
+         [&] {
+             meet(*read_map_late(world), Fate::ended);
+             CHECK_THAT(map.text_with("got 1 of 1"), Contains("got 1 of 1"));
+         }},
+        {"the daemon is down",
+         [&] {
+             world.stop_daemon();
+             CHECK_THAT(map.text_with("no daemon listens"), Contains("is durabilityd running?"));
+             check_equals_fresh(browser, map);
+             CHECK_THAT(map.text_with("Version 1"),
+                        Contains("Version 1") && Contains("frame_id: map"));
+             world.start_daemon();
+         }},
+        {"a reboot, and another map",
+         [&] {
+             world.kill_daemon();
+             std::filesystem::remove_all(world.directory() / "run");
+             world.start_daemon();
+             publish();
+         }},
+        {"a lost request", [&] {
+             map.evaluate(R"((window.works = fetch, fetch = (url, options) =>
+                 url.includes('messages') ? Promise.reject(new Error()) : works(url, options)))");
+             CHECK_THAT(map.text_with("does not answer"), Contains("does not answer"));
+             publish_map(world, ++aisle);
+             map.evaluate("fetch = works");
+         }}};
+    std::ranges::shuffle(events, random);
+    events.emplace_back("purge", [&] {
+        run_tool(world, {"purge", "/map", "--pinned", "--yes"});
+        CHECK_THAT(map.text_with("No message is stored"), !Contains("Version 1"));
+    });
+    for (const auto& [name, happen] : events) {
+        CAPTURE(name);
+        happen();
+        check_equals_fresh(browser, map);
+        check_equals_fresh(browser, topics);
+    }
 }
 
-TEST_CASE("a browser shows the topics, and one of them with its map", "[web][cpu:100]") {
-    if (std::system("command -v chromium >/dev/null") != 0) {  // NOLINT(concurrency-mt-unsafe)
-        test::skip_test("chromium is not installed");
-        return;
-    }
+TEST_CASE("a browser shows a crashed node, its map, and who has got that", "[web][cpu:50]") {
+    if (lacks_browser()) return;
     World world(all_latched);
     world.start_daemon();
     const Web web(world);
+    Browser browser;
+    Browser::Page page(browser, web.address());
     publish_map(world);
     const auto reader = read_map_late(world);
-    const std::string id = fmt::format("{}/rt/map", world.domain());
-    CHECK_THAT(web.get_until("/api/topic?" + id, {"got 1 of 1 message"}), Contains("got 1 of 1"));
-
-    const std::string topics = browse(world, web, "", {"--dump-dom"});
-    CHECK_THAT(
-        topics,
-        Contains("<h1 tabindex=\"-1\">/map_server crashed ") &&
-            Contains(
-                "<h2 aria-live=\"polite\" tabindex=\"-1\">1 latched topic: 1 survives a reboot") &&
-            Contains("<a href=\"#/topic/" + id + "\">/map</a>"));
+    CHECK_THAT(page.text_with("/map_server crashed "),
+               Contains("1 latched topic: 1 survives a reboot") && Contains("To drop it"));
+    check_layout(page);
+    page.evaluate("document.querySelector('td a').click()");
+    CHECK_THAT(page.text_with("got 1 of 1 message"),
+               Contains("got 1 of 1 message") && Contains(" until "));
+    CHECK(page.evaluate_until("document.querySelector('#messages img').naturalWidth", "40") ==
+          "40");
     utsname machine{};
     REQUIRE(::uname(&machine) == 0);
-    const std::string topic = browse(world, web, "#/topic/" + id, {"--dump-dom"});
-    CHECK_THAT(
-        topic,
-        Contains(fmt::format("<title>/map · What is kept on {}</title>", machine.nodename)) &&
-            Contains("<canvas width=\"40\" height=\"40\"") &&
-            Contains("<strong>/map_server</strong>") && Contains("got 1 of 1 message"));
+    CHECK(page.evaluate("document.title") ==
+          fmt::format("/map · What is kept on {}", machine.nodename));
+    check_layout(page);
+}
 
-    for (const std::string& drawn : {topics, topic})
-        CHECK_THAT(layout_at_400_px(world, drawn), Contains("<title>400 px: fits</title>"));
-
-    // A run with DURABILITYD_PICTURES=FOLDER leaves them there, to be looked at.
-    const char* const folder =
-        std::getenv("DURABILITYD_PICTURES");  // NOLINT(concurrency-mt-unsafe)
-    const std::filesystem::path pictures = folder == nullptr ? world.directory() : folder;
-    for (const auto& [form, size] :
-         {std::pair{"phone", "390,844"}, std::pair{"desktop", "1200,900"}}) {
-        for (const auto& [scheme, number] : {std::pair{"dark", 0}, std::pair{"light", 1}}) {
-            for (const auto& [name, page] :
-                 {std::pair{"topics", std::string()}, std::pair{"map", "#/topic/" + id}}) {
-                const auto file = pictures / fmt::format("{}-{}-{}.png", name, form, scheme);
-                CAPTURE(file.string());
-                const std::string said =
-                    browse(world,
-                           web,
-                           page,
-                           {fmt::format("--window-size={}", size),
-                            fmt::format("--blink-settings=preferredColorScheme={}", number),
-                            "--screenshot=" + file.string()});
-                CAPTURE(said);
-                REQUIRE(std::filesystem::exists(file));
-                // An empty page has less.
-                CHECK(std::filesystem::file_size(file) > 15'000);
-            }
-        }
+TEST_CASE("every topic and key and version can be found on the page", "[web][cpu:50]") {
+    if (lacks_browser()) return;
+    World world("  - { topic: '*', serve: transient_local, storage: disk, versions: 20 }\n");
+    world.add_daemon_options({"--domain", "99"});
+    world.start_daemon();
+    const std::string floor = "/warehouse_north/robot_17/slam_toolbox/floor_";
+    for (int topic = 0; topic < 12; ++topic)
+        import_map(world, fmt::format("{}{}/map", floor, topic), 10, 10, 0);
+    for (int version = 1; version <= 15; ++version) {
+        import_map(world, "/map", 20 + version, 6'000, 0);
+        if (version == 2)
+            run_tool(world, {"pin", "/map", "1", "--domain", std::to_string(world.domain())});
     }
-    world.stop_daemon();
+    const auto table = world.publisher(Vendor::cyclone,
+                                       {"--topic",
+                                        "Table",
+                                        "--type",
+                                        "keyed",
+                                        "--durability",
+                                        "transient_local",
+                                        "--keys",
+                                        "5000",
+                                        "--count",
+                                        "5000",
+                                        "--size",
+                                        "1"});
+    REQUIRE(not_acknowledged(*table).empty());
+    const Web web(world);
+    Browser browser;
+
+    Browser::Page topics(browser, web.address());
+    CHECK_THAT(topics.text_with("floor_11"), Contains("floor_11"));
+    check_layout(topics);
+    topics.type_into("#find", "FLOOR_7");
+    CHECK(topics.evaluate("document.querySelectorAll('tbody tr').length") == "1");
+    check_equals_fresh(browser, topics);
+
+    Browser::Page keys(browser, page_of(world, web, "Table"));
+    CHECK_THAT(keys.text_with("and 4990 older"), Contains("and 4990 older"));
+    keys.evaluate("document.querySelector('#latest p a').click()");
+    CHECK_THAT(keys.text_with("and 4890 older"), Contains("and 4890 older"));
+    keys.type_into("#find", "id: 1234");
+    CHECK(keys.evaluate_until("document.querySelectorAll('.message').length === 1", "true") ==
+          "true");
+    CHECK_THAT(keys.text_with("id: 1234"), Contains("id: 1234"));
+
+    Browser::Page map(browser, page_of(world, web));
+    const std::string command =
+        fmt::format("durabilityctl --domain {} rollback /map 1\n", world.domain());
+    CHECK_THAT(map.text_with(command),
+               Contains(command) && Contains("Version 1 pinned") && Contains("Show the map"));
+    check_layout(map);
+    map.evaluate("document.querySelector('#versions li:last-child img').click()");
+    CHECK(map.evaluate_until("document.querySelector('#picture img').naturalHeight", "2000") ==
+          "2000");
+    CHECK_THAT(
+        run_tool(world, {"--domain", std::to_string(world.domain()), "rollback", "/map", "1"}),
+        Contains("version 1"));
 }
 
 }  // namespace

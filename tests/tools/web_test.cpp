@@ -71,6 +71,10 @@ WebAnswer answer(const Site& site,
     return std::get<WebAnswer>(given);
 }
 
+void learn(Site& site, const Result<control::StatusReply>& reply, WallTime now) {
+    site.learn(reply, reply ? overview_of(reply->data) : Overview{}, {}, now);
+}
+
 std::string brief(const std::function<void(types::ValueSink&)>& tell) {
     std::string text;
     BriefValue value(text, SIZE_MAX);
@@ -143,12 +147,12 @@ TEST_CASE("a topic is found by its path, whatever its name is") {
         every_octet += static_cast<char>(octet);
     for (const std::string& topic : {std::string("rt/map"), every_octet}) {
         Site site(true);
-        site.learn(reply_about(topic), {}, noon);
+        learn(site, reply_about(topic), noon);
         const std::string path = path_of({0, topic});
         CHECK_THAT(answer(site, "/api/overview").body, Contains("\"path\":\"" + path + '"'));
         CHECK_THAT(answer(site, "/api/topic?" + path).body,
                    Contains("\"text\":\"got 1 of 1 message\""));
-        CHECK(answer(site, "/api/topic?7" + path.substr(1)).status == 404);
+        CHECK_THAT(answer(site, "/api/topic?7" + path.substr(1)).body, Contains("\"groups\":[]"));
     }
     CHECK(path_of({0, "rt/map"}) == "0/rt/map");
 }
@@ -161,7 +165,7 @@ TEST_CASE("the page suggests a command that is quoted once, for the shell") {
     topic.availability = Availability::crash_cover;
     topic.type = "nav_msgs::msg::dds_::OccupancyGrid_";
     Site site(true);
-    site.learn(reply, {}, noon);
+    learn(site, reply, noon);
     const std::string in_json = R"(sudo durabilityctl keep '/it'\\''s;date')";
     CHECK_THAT(answer(site, "/api/topic?" + path_of({0, topic.topic})).body,
                Contains("run " + in_json + " to serve") && Contains("across reboots: " + in_json));
@@ -170,8 +174,8 @@ TEST_CASE("the page suggests a command that is quoted once, for the shell") {
 TEST_CASE("a daemon that is away leaves what was seen, and says why") {
     Site site(true);
     CHECK_THAT(answer(site, "/api/overview").body, Contains("The daemon has not answered yet."));
-    site.learn(reply_about("rt/map"), {}, noon);
-    site.learn(fail(Errc::unavailable, "no daemon answers"), {}, noon + 5s);
+    learn(site, reply_about("rt/map"), noon);
+    learn(site, fail(Errc::unavailable, "no daemon answers"), noon + 5s);
     CHECK_THAT(
         answer(site, "/api/overview").body,
         Contains("\"trouble\":\"no daemon answers\",\"at_ms\":1700000000000") && Contains("/map"));
@@ -208,6 +212,27 @@ TEST_CASE("who came and went is remembered, and what nobody saw is not made up")
     CHECK(attendance.runs().size() == 2);
     CHECK(attendance.publishers(0, "rt/ma").empty());
     CHECK(attendance.publishers(1, "rt/map").empty());
+}
+
+TEST_CASE("a crashed publisher and a short-lived reader have their true times") {
+    Attendance attendance;
+    ServiceStatus status = reply_about("rt/map").data;
+    attendance.learn(status, {}, noon);
+    DomainStatus& domain = status.domains.front();
+    domain.writers.front().owner.end = "crash";
+    domain.writers.front().owner.end_time = (noon + 1s).time_since_epoch();
+    ReaderStatus& reader = domain.departed_readers.emplace_back(late_reader(8, "rt/map"));
+    reader.match_time = (noon + 2s).time_since_epoch();
+    reader.owner.end_time = (noon + 3s).time_since_epoch();
+    attendance.learn(status, {}, noon + 9s);
+
+    const Visit publisher = attendance.publishers(0, "rt/map").at(guid(1));
+    CHECK_FALSE(publisher.is_there);
+    CHECK(publisher.until == noon + 1s);
+    const Visit departed = attendance.late_readers(0, "rt/map").at(guid(8));
+    CHECK_FALSE(departed.is_there);
+    CHECK(departed.from == noon + 2s);
+    CHECK(departed.until == noon + 3s);
 }
 
 TEST_CASE("of those that are gone the latest are remembered") {

@@ -18,6 +18,7 @@ namespace durability::service {
 class AccessGate;
 class CoverJudge;
 class DeafPeers;
+class DepartedReaders;
 class DomainFacts;
 class Ingest;
 class LaunchTable;
@@ -55,6 +56,7 @@ struct DomainView {
     const DomainFacts& facts;
     const LaunchTable& launches;
     const Replication& replication;
+    const DepartedReaders& departed;
 };
 
 // The domain at one time, with the figures that the store gave.

@@ -6,6 +6,7 @@
 #include "service/peers/discovery_servers.hpp"
 #include "service/replay/replay.hpp"
 #include "service/replication/replication.hpp"
+#include "service/report/departed_readers.hpp"
 #include "service/report/forecast.hpp"
 #include "service/report/holds.hpp"
 #include "service/report/report.hpp"
@@ -382,6 +383,7 @@ ReaderStatus reader_status(const DomainSnapshot& domain,
             reader.not_owed.push_back({std::string(name(verdict)), count});
         }
     }
+    reader.match_time = (domain.now.wall - (domain.now.mono - late.appeared)).time_since_epoch();
     reader.resent = late.resent;
     if (late.resent > 0) reader.resend_reason = late.resend_reason;
     reader.state = state_of(late);
@@ -547,6 +549,7 @@ DomainStatus domain_status(const DomainSnapshot& domain) {
     for (const auto& [key, group] : domain.groups.all()) {
         if (!group->problem.empty() && find_stored(store, key) == nullptr) add(*group, nullptr);
     }
+    result.departed_readers.assign(domain.departed.all().begin(), domain.departed.all().end());
     result.not_kept = not_kept(domain);
     result.limits = limit_status(domain);
     return result;

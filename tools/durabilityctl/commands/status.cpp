@@ -1,12 +1,9 @@
 // durabilityctl [status] [--wide] [--watch] [--check [--strict]]
-#include "durabilityctl/commands/other_domains.hpp"
+#include "durabilityctl/commands/local_overview.hpp"
 #include "durabilityctl/formats/output.hpp"
-#include "durabilityctl/sources/ros_environment.hpp"
 #include "durabilityctl/sources/source.hpp"
-#include "durabilityctl/views/container_network.hpp"
 #include "durabilityctl/views/refresh.hpp"
 #include "durabilityctl/views/status_view.hpp"
-#include "durabilityctl/views/surroundings.hpp"
 #include "durabilityctl/views/terminal.hpp"
 
 #include "base/advice.hpp"
@@ -14,7 +11,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 #include <optional>
 #include <utility>
 
@@ -23,19 +19,6 @@ namespace {
 
 const control::Request the_status{control::Command::status};
 const control::Request the_events{control::Command::events};
-
-// With what this computer shows beside the daemon's answer.
-Overview local_overview(const Arguments& arguments, const ServiceStatus& now) {
-    Overview overview = overview_of(now);
-    if (arguments.domain >= 0) overview.rescues = rescues_of(now, true);
-    std::ranges::move(concerns_of(look_around(callers_variable("ROS_DOMAIN_ID")), now),
-                      std::back_inserter(overview.concerns));
-    if (arguments.domain < 0)
-        std::ranges::move(other_domain_notes(now), std::back_inserter(overview.notes));
-    if (auto concern = container_network_concern(now))
-        overview.concerns.push_back(*std::move(concern));
-    return overview;
-}
 
 std::string screen_text(const Arguments& arguments,
                         const ServiceStatus* before,

@@ -1,4 +1,5 @@
 // durabilityctl web [--listen ADDRESS[:PORT]]
+#include "durabilityctl/commands/local_overview.hpp"
 #include "durabilityctl/formats/output.hpp"
 #include "durabilityctl/sources/source.hpp"
 #include "durabilityctl/web/server.hpp"
@@ -26,13 +27,19 @@ Outcome run_web(const Arguments& arguments) {
     const auto look = [&]() -> std::function<void()> {
         auto status = ask_again<ServiceStatus>(arguments, control::Request{});
         std::vector<control::EventText> events;
+        Overview overview;
+        if (!status) status = with_advice(arguments, status.error());
         if (status) {
+            overview = local_overview(arguments, status->data);
             auto latest = ask_again<control::EventPage>(arguments,
                                                         control::Request{control::Command::events});
             if (latest) events = std::move(latest->data.events);
         }
-        return [&site, status = std::move(status), events = std::move(events)] {
-            site.learn(status, events, system_now().wall);
+        return [&site,
+                status = std::move(status),
+                overview = std::move(overview),
+                events = std::move(events)] {
+            site.learn(status, overview, events, system_now().wall);
         };
     };
     const auto ready = [](const std::string& url) {

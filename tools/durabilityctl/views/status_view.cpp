@@ -178,6 +178,23 @@ std::string topics_text(const std::vector<TopicLine>& topics) {
     return topics_table(topics, is_narrow).to_text(screen_width);
 }
 
+std::string cover_hint(const Overview& overview) {
+    if (std::ranges::none_of(overview.topics, &TopicLine::is_uncovered)) return {};
+    return format_advice(
+        "By default only descriptions are covered, such as maps. If another topic's old value is "
+        "safe: {ctl} keep --after-crash TOPIC");
+}
+
+std::string keep_hint(const Overview& overview) {
+    const auto at_risk = std::ranges::find_if(overview.topics, [](const TopicLine& line) {
+        return line.name.starts_with('/') &&
+               (line.survives == Survival::node || line.survives == Survival::crash) &&
+               !line.withheld && !is_trouble(line.state) && !line.keep_command.empty();
+    });
+    if (at_risk == overview.topics.end() || overview.is_store_in_memory) return {};
+    return "To keep a topic across reboots: " + at_risk->keep_command;
+}
+
 std::string overview_text(const Overview& overview) {
     std::string text = rescues_text(overview.rescues);
     for (const std::string& line : lines_of(wrapped(overview.headline)))
@@ -193,21 +210,12 @@ std::string overview_text(const Overview& overview) {
         text += fmt::format("  and {} more\n", overview.concerns.size() - shown);
     if (!overview.topics.empty()) text += "\n" + topics_text(overview.topics);
     text += withheld_text(overview.topics);
-    if (std::ranges::any_of(overview.topics, &TopicLine::is_uncovered)) {
-        text += "\n" + wrapped(format_advice(
-                           "By default only descriptions are covered, such as maps. If another "
-                           "topic's old value is safe: {ctl} keep --after-crash TOPIC"));
-    }
+    if (const std::string hint = cover_hint(overview); !hint.empty()) text += "\n" + wrapped(hint);
     if (!overview.notes.empty()) text += "\n";
     for (const std::string& note : overview.notes)
         text += wrapped(note);
-    const auto at_risk = std::ranges::find_if(overview.topics, [](const TopicLine& line) {
-        return line.name.starts_with('/') &&
-               (line.survives == Survival::node || line.survives == Survival::crash) &&
-               !line.withheld && !is_trouble(line.state) && !line.keep_command.empty();
-    });
-    if (at_risk == overview.topics.end() || overview.is_store_in_memory) return text;
-    return text + "\n" + wrapped("To keep a topic across reboots: " + at_risk->keep_command);
+    const std::string hint = keep_hint(overview);
+    return hint.empty() ? text : text + "\n" + wrapped(hint);
 }
 
 std::string details_text(const ServiceStatus* before,

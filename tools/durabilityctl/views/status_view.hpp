@@ -21,5 +21,8 @@ namespace durability::ctl {
 [[nodiscard]] std::string details_text(const ServiceStatus* before,
                                        const ServiceStatus& now,
                                        const std::vector<control::EventText>& events);
+// How to cover more topics, and how to keep a map. Empty where that does not apply.
+[[nodiscard]] std::string cover_hint(const Overview& overview);
+[[nodiscard]] std::string keep_hint(const Overview& overview);
 
 }  // namespace durability::ctl

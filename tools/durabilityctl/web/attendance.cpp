@@ -31,7 +31,8 @@ void Attendance::learn(const ServiceStatus& status,
     for (const DomainStatus& domain : status.domains) {
         for (const WriterStatus& writer : domain.writers) {
             const Key key{false, domain.domain, writer.topic, writer.guid};
-            Visit& visit = meet(key, writer.owner, writer.alive, now);
+            // After a crash a writer counts as alive until its lease expires.
+            Visit& visit = meet(key, writer.owner, writer.alive && writer.owner.end.empty(), now);
             visit.kept = writer.retained_samples;
             visit.owner.end = writer.owner.end;
             visit.owner.ended = writer.owner.ended;
@@ -41,9 +42,13 @@ void Attendance::learn(const ServiceStatus& status,
             visit.owner.is_status_unknown = writer.owner.is_status_unknown;
             if (!visit.until && !since_) visit.until = retired_at(writer.guid, events);
         }
-        for (const ReaderStatus& reader : domain.readers) {
-            const Key key{true, domain.domain, reader.topic, reader.guid};
-            meet(key, reader.owner, true, now).reader = reader;
+        for (const auto* readers : {&domain.departed_readers, &domain.readers}) {
+            for (const ReaderStatus& reader : *readers) {
+                const Key key{true, domain.domain, reader.topic, reader.guid};
+                Visit& visit = meet(key, reader.owner, readers == &domain.readers, now);
+                visit.reader = reader;
+                if (reader.match_time.count() != 0) visit.from = WallTime(reader.match_time);
+            }
         }
     }
     if (!since_) since_ = now;
@@ -56,6 +61,8 @@ Visit& Attendance::meet(const Key& key, const EndpointOwner& owner, bool is_ther
     if (is_new && since_) visit.from = now;
     if (is_new || is_there) visit.owner = owner;
     if (is_there) visit.until = now;
+    if (!is_there && owner.end_time.count() != 0) visit.until = WallTime(owner.end_time);
+    if (visit.from && visit.until) visit.from = std::min(*visit.from, *visit.until);
     visit.is_there = is_there;
     visit.is_listed = true;
     return visit;

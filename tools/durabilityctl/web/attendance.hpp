@@ -1,5 +1,5 @@
 // Who published a topic, who read it late, and when the daemon ran, since somebody looks: a daemon
-// tells of now only. Pure and bounded.
+// remembers only a part of that. Pure and bounded.
 #pragma once
 
 #include "base/time.hpp"

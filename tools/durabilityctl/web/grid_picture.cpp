@@ -61,11 +61,11 @@ double longest_side(const GridPicture& picture) {
 
 }  // namespace
 
-GridPicture picture_of(const wire::OccupancyGrid& grid) {
+GridPicture picture_of(const wire::OccupancyGrid& grid, std::size_t side) {
     if (grid.width == 0 || grid.height == 0) return {};
     GridPicture whole{grid.width, grid.height};
     if (extent_of(grid)) whole.metres_per_pixel = static_cast<double>(grid.resolution);
-    const double factor = std::ceil(longest_side(whole) / message_picture_side);
+    const double factor = std::ceil(longest_side(whole) / static_cast<double>(side));
     return shrunk(whole, grid.cells, factor, [](std::int8_t cell) {
         constexpr int fully_occupied = 99;
         if (cell < 0) return ' ';  // unknown

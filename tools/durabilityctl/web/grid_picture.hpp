@@ -19,11 +19,13 @@ struct GridPicture {
     double metres_per_pixel{1};
 };
 
-// The longest sides in pixels. page.css never shows a picture smaller, which would drop pixels.
+// The longest sides in pixels.
 inline constexpr std::size_t message_picture_side = 400;
 inline constexpr std::size_t version_picture_side = 160;
+inline constexpr std::size_t large_picture_side = 2'048;
 
-[[nodiscard]] GridPicture picture_of(const wire::OccupancyGrid& grid);
+[[nodiscard]] GridPicture picture_of(const wire::OccupancyGrid& grid,
+                                     std::size_t side = message_picture_side);
 // Brings the pictures to one scale, at which none is larger than version_picture_side.
 void share_scale(std::span<GridPicture> pictures);
 

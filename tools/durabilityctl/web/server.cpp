@@ -41,10 +41,13 @@ constexpr std::size_t longest_host = 254 + 6;  // a host name and a port
 constexpr auto longest_wait =
     std::chrono::seconds{15};  // for a request, and for its answer to leave
 constexpr auto between_looks = std::chrono::seconds{1};
+// Without a browser, the pause is so many times as long as a look has taken.
+constexpr int idle_factor = 50;
 
 // Nothing but the page's own files, and no page of others around it.
 constexpr const char* content_policy =
-    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src "
+    "'self'; "
     "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
 using Response = http::response<http::string_body>;
@@ -69,6 +72,7 @@ struct Shared {
     const Site& site;
     asio::io_context loop{1};
     asio::steady_timer pause{loop};
+    bool was_asked{false};                                 // by a browser, since the last look
     std::shared_ptr<int> ticket{std::make_shared<int>()};  // each connection holds it
     asio::thread_pool store_reader{1};
     asio::thread_pool looker{1};
@@ -101,6 +105,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
                                text(request[http::field::host])};
         // Like any malformed request, this one closes the connection.
         if (asked.host.size() > longest_host) return;
+        shared_.was_asked = true;
         auto answer = shared_.site.answer(asked, system_now().wall);
         if (auto* ready = std::get_if<WebAnswer>(&answer)) return write(std::move(*ready));
         asio::post(shared_.store_reader,
@@ -168,15 +173,22 @@ void accept(Shared& shared, tcp::acceptor& acceptor) {
     });
 }
 
-// One question after the other, whoever is looking.
+// Waits until `due` if no browser asks before.
 void look_again(Shared& shared,
                 asio::steady_timer& timer,
-                const std::function<std::function<void()>()>& look) {
-    asio::post(shared.looker, [&] {
-        asio::post(shared.loop, [&, learn = look()] {
+                const std::function<std::function<void()>()>& look,
+                MonoTime due = {}) {
+    const auto wait = [&](MonoTime next) {
+        timer.expires_after(between_looks);
+        timer.async_wait([&, next](auto) { look_again(shared, timer, look, next); });
+    };
+    const MonoTime begun = system_now().mono;
+    if (!std::exchange(shared.was_asked, false) && begun < due) return wait(due);
+    asio::post(shared.looker, [&, wait, begun] {
+        asio::post(shared.loop, [wait, begun, learn = look()] {
             learn();
-            timer.expires_after(between_looks);
-            timer.async_wait([&](auto) { look_again(shared, timer, look); });
+            const Duration taken = std::min<Duration>(system_now().mono - begun, between_looks);
+            wait(begun + idle_factor * taken);
         });
     });
 }

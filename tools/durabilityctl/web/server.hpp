@@ -23,8 +23,8 @@ struct ListenAt {
 [[nodiscard]] bool is_loopback(const ListenAt& at);
 
 // Serves until SIGINT or SIGTERM ends the program. `ready` is told the address of the page. `look`
-// is called once a second on a thread of its own; what it answers is called by the server's.
-// Error: the address cannot be had, and what to do.
+// is called once a second, or less often without a browser, on a thread of its own; what it answers
+// is called by the server's. Error: the address cannot be had, and what to do.
 Status serve(const ListenAt& at,
              const Site& site,
              const std::function<void(const std::string& url)>& ready,

@@ -22,7 +22,6 @@ WebAnswer refusal(unsigned status, std::string text) {
 }
 
 WebAnswer json_answer(std::string json) {
-    if (json.empty()) return refusal(404, "There is no such topic (any more).");
     return {200, json_type, std::move(json)};
 }
 
@@ -44,16 +43,33 @@ bool names_this_machine(std::string_view host) {
 // browsers shorten paths with "..", which a topic may be called.
 std::optional<TopicId> topic_behind(std::string_view prefix, std::string_view target) {
     if (!target.starts_with(prefix)) return std::nullopt;
-    return parse_topic_path(target.substr(prefix.size()));
+    return parse_topic_path(split(target.substr(prefix.size()), "&").front());
+}
+
+// From "PATH&NAME=VALUE&...". An option that cannot be read counts as absent.
+MessagesQuery query_in(std::string_view target, const TopicId& id) {
+    MessagesQuery query{id.topic};
+    for (const std::string_view option : split(target, "&")) {
+        const std::string_view name = option.substr(0, option.find('=') + 1);
+        const std::string value = percent_decoded(option.substr(name.size())).value_or("");
+        if (name == "find=") query.find = value;
+        if (name == "stamp=") query.stamp = value;
+        if (name == "count=") query.count = parse_integer<std::size_t>(value).value_or(query.count);
+        if (name == "picture=") query.picture = parse_integer<std::uint64_t>(value);
+    }
+    return query;
 }
 
 }  // namespace
 
 void Site::learn(const Result<control::StatusReply>& status,
+                 Overview overview,
                  std::vector<control::EventText> events,
                  WallTime now) {
     seen_.trouble = status ? "" : status.error().text();
+    seen_.asked = now;
     if (!status) return;
+    seen_.overview = std::move(overview);
     seen_.status = status->data;
     seen_.events = std::move(events);
     seen_.attendance.learn(seen_.status, seen_.events, now);
@@ -78,16 +94,19 @@ std::variant<WebAnswer, Site::Later> Site::answer(const WebRequest& request, Wal
     }
     if (path == "/api/overview") return json_answer(overview_json(seen_));
     if (const auto id = topic_behind("/api/topic?", target))
-        return json_answer(topic_json(seen_, *id, now));
+        return json_answer(topic_json(seen_, *id));
     if (const auto id = topic_behind("/api/messages?", target)) {
         const state::DomainFolder folder{
             id->domain,
             fmt::format("{}/{}", seen_.status.store_directory, id->domain),
             fmt::format("{}/{}", seen_.status.runtime_directory, id->domain)};
-        return [socket = socket_, folder, topic = id->topic, now, all = shows_protected_] {
+        MessagesQuery query = query_in(target, *id);
+        query.shows_protected = shows_protected_;
+        if (seen_.status.domains.size() > 1) query.domain = id->domain;
+        return [socket = socket_, folder, query, now] {
             const auto source =
                 state::daemon_state({socket, folder.domain}, [&folder] { return folder; });
-            return json_answer(messages_json(*source, topic, now, all));
+            return json_answer(messages_json(*source, query, now));
         };
     }
     return refusal(404, "There is no such page.");

@@ -30,7 +30,7 @@ class Site {
 
     // `is_local`: reached from this machine only. A page of others, whose name was made to mean
     // this machine (DNS rebinding), is then known by the host that it names, and gets nothing.
-    // `shows_protected`: see messages_json(). `socket` is the daemon's. All is below `secret_path`.
+    // `shows_protected`: see MessagesQuery. `socket` is the daemon's. All is below `secret_path`.
     explicit Site(bool is_local,
                   bool shows_protected = false,
                   std::string socket = {},
@@ -42,8 +42,9 @@ class Site {
 
     [[nodiscard]] const std::string& secret_path() const { return secret_path_; }
 
-    // What the daemon said, and its latest events.
+    // What the daemon said, the overview of that, and its latest events.
     void learn(const Result<control::StatusReply>& status,
+               Overview overview,
                std::vector<control::EventText> events,
                WallTime now);
 

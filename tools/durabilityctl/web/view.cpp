@@ -1,7 +1,6 @@
 #include "durabilityctl/web/view.hpp"
 
-#include "durabilityctl/views/history_view.hpp"
-#include "durabilityctl/views/overview.hpp"
+#include "durabilityctl/views/status_view.hpp"
 #include "durabilityctl/views/wear.hpp"
 #include "durabilityctl/web/json.hpp"
 
@@ -73,7 +72,6 @@ Json group_json(const TopicStatus& topic, const ServiceStatus& status) {
     json["withheld"] = is_withheld(topic) ? "" : withholding_reason(topic);
     // Names in the advice are quoted already; escaping or cutting it would change the command.
     json["cure"] = valid_utf8(advice_for(topic));
-    json["changes"] = topic.stored + topic.retained_samples;
     return json;
 }
 
@@ -154,27 +152,17 @@ Json rescues_json(const std::vector<Rescue>& rescues, const TopicId* only = null
                               {"steps", std::move(steps)}});
         }
         if (!topics.empty())
-            json.push_back({{"headline", rescue.headline}, {"topics", std::move(topics)}});
+            json.push_back({{"node", rescue.node},
+                            {"headline", rescue.headline},
+                            {"topics", std::move(topics)}});
     }
     return json;
-}
-
-// Changes whenever the page must read a map's versions again.
-std::string versions_key(const ServiceStatus& status, const TopicId& id) {
-    std::string key;
-    for (const DomainStatus& domain : status.domains) {
-        for (const MapVersion& map : domain.map_versions) {
-            if (domain.domain == id.domain && map.topic == id.topic)
-                key += fmt::format("{} {};", map.version.number, marks_text(map.version));
-        }
-    }
-    return key;
 }
 
 // Whether the daemon answers, and since when what is shown is old.
 Json daemon_json(const Seen& seen) {
     Json json;
-    json["trouble"] = printable(seen.trouble, 400);
+    json["trouble"] = printable(seen.trouble, 1'000);
     json["at_ms"] = time_json(seen.at);
     json["robot"] = seen.status.domains.empty() ? "" : printable(seen.status.domains.front().host);
     if (seen.status.version.empty()) return json;
@@ -198,23 +186,28 @@ std::string path_of(const TopicId& id) {
     return path;
 }
 
-std::optional<TopicId> parse_topic_path(std::string_view path) {
-    const std::size_t slash = path.find('/');
-    const auto domain = parse_integer<std::uint32_t>(path.substr(0, slash));
-    if (!domain || slash == path.npos) return std::nullopt;
-    const auto parts = split(path.substr(slash + 1), "%");
-    TopicId id{.domain = *domain, .topic = std::string(parts.front())};
+std::optional<std::string> percent_decoded(std::string_view text) {
+    const auto parts = split(text, "%");
+    std::string decoded(parts.front());
     for (const std::string_view part : std::span(parts).subspan(1)) {
         const auto octet = parse_integer<std::uint8_t>(part.substr(0, 2), 16);
         if (!octet || part.size() < 2) return std::nullopt;
-        id.topic += static_cast<char>(*octet);
-        id.topic += part.substr(2);
+        decoded += static_cast<char>(*octet);
+        decoded += part.substr(2);
     }
-    return id;
+    return decoded;
+}
+
+std::optional<TopicId> parse_topic_path(std::string_view path) {
+    const std::size_t slash = path.find('/');
+    const auto domain = parse_integer<std::uint32_t>(path.substr(0, slash));
+    const auto topic = slash == path.npos ? std::nullopt : percent_decoded(path.substr(slash + 1));
+    if (!domain || !topic) return std::nullopt;
+    return TopicId{*domain, *topic};
 }
 
 std::string overview_json(const Seen& seen) {
-    const Overview overview = overview_of(seen.status);
+    const Overview& overview = seen.overview;
     Json json = daemon_json(seen);
     const bool is_met = !seen.status.version.empty();
     json["rescues"] = rescues_json(overview.rescues);
@@ -224,6 +217,9 @@ std::string overview_json(const Seen& seen) {
         json["concerns"].push_back(
             {{"about", concern.about}, {"text", concern.text}, {"cure", concern.cure}});
     json["notes"] = overview.notes;
+    for (const std::string& hint : {cover_hint(overview), keep_hint(overview)}) {
+        if (!hint.empty()) json["notes"].push_back(hint);
+    }
     json["topics"] = Json::array();
     for (const TopicLine& line : overview.topics) {
         json["topics"].push_back({{"path", path_of({line.domain, line.topic})},
@@ -240,16 +236,13 @@ std::string overview_json(const Seen& seen) {
     return text_of(json);
 }
 
-std::string topic_json(const Seen& seen, const TopicId& id, WallTime now) {
-    Json groups = groups_json(seen.status, id);
-    if (groups.empty()) return {};
+std::string topic_json(const Seen& seen, const TopicId& id) {
     Json json = daemon_json(seen);
     const bool several = seen.status.domains.size() > 1;
     json["name"] = people_name(id.topic) + (several ? fmt::format(" (domain {})", id.domain) : "");
-    json["rescues"] = rescues_json(rescues_of(seen.status), &id);
-    json["versions_key"] = versions_key(seen.status, id);
-    json["now_ms"] = time_json(now);
-    json["groups"] = std::move(groups);
+    json["rescues"] = rescues_json(seen.overview.rescues, &id);
+    json["now_ms"] = time_json(seen.asked);
+    json["groups"] = groups_json(seen.status, id);
     json["publishers"] = Json::array();
     for (const auto& [guid, visit] : seen.attendance.publishers(id.domain, id.topic))
         json["publishers"].push_back(publisher_json(guid, visit));

@@ -2,6 +2,7 @@
 // out. Text from the network was made safe by printable(). Pure.
 #pragma once
 
+#include "durabilityctl/views/overview.hpp"
 #include "durabilityctl/web/attendance.hpp"
 
 #include "base/time.hpp"
@@ -17,9 +18,11 @@ namespace durability::ctl {
 // The daemon, as it was seen last.
 struct Seen {
     ServiceStatus status;
+    Overview overview;
     std::vector<control::EventText> events;
     Attendance attendance;
     WallTime at;          // when it answered last
+    WallTime asked;       // when it was asked last
     std::string trouble;  // why it does not answer now; empty: it does
 };
 
@@ -30,8 +33,9 @@ struct TopicId {
 // "0/rt/map", percent-encoded as in an address.
 [[nodiscard]] std::string path_of(const TopicId& id);
 [[nodiscard]] std::optional<TopicId> parse_topic_path(std::string_view path);
+[[nodiscard]] std::optional<std::string> percent_decoded(std::string_view text);
 
 [[nodiscard]] std::string overview_json(const Seen& seen);
-// Empty when there is no such topic.
-[[nodiscard]] std::string topic_json(const Seen& seen, const TopicId& id, WallTime now);
+[[nodiscard]] std::string topic_json(const Seen& seen, const TopicId& id);
+
 }  // namespace durability::ctl
