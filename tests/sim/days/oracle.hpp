@@ -39,7 +39,8 @@ enum class Fault : std::uint8_t {
     stale_end,  // the subscriber ends with an outdated value, and the daemon had time to correct it
     // A late subscriber did not get a value that was due.
     missing,
-    // The limits that durabilityd-limitations(7) lists. The daemon has no evidence against these.
+    // The limits that section 12 of lib/semantics.md lists. The daemon has no evidence against
+    // these.
     across_outage,  // the link was down while the publisher lived
     resent,         // a duplicate on a kept topic, or for a subscriber out of the daemon's reach
     followed_up,    // a live publisher's value, sent again behind an older one of the daemon
