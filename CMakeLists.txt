@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.22...3.25)
-project(durabilityd VERSION 1.0.1 LANGUAGES C CXX
+project(durabilityd VERSION 2.0.0 LANGUAGES C CXX
         DESCRIPTION "Durability service for DDS: TRANSIENT and PERSISTENT data for every vendor")
 
 set(CMAKE_CXX_STANDARD 20)

@@ -1,7 +1,7 @@
 <?xml version="1.0"?>
 <package format="3">
   <name>durabilityd</name>
-  <version>1.0.1</version>
+  <version>2.0.0</version>
   <description>A durability service for DDS and ROS 2: maps and other latched descriptions survive the crash of their node.</description>
   <!-- The format requires an address. This one is reserved and reaches nobody. -->
   <maintainer email="maintainers@durabilityd.invalid">durabilityd maintainers</maintainer>

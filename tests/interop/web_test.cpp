@@ -46,12 +46,14 @@ std::string occupancy_grid(std::uint32_t aisle) {
     return message;
 }
 
-// The server of the page, on a machine without ROS 2.
+// The server of the page, on a machine without ROS 2. File modes hold for it also as root.
 class Web {
   public:
     explicit Web(const World& world)
-        : process_({test::program_path("durabilityctl"),
-                    {"web",
+        : process_({"setpriv",
+                    {"--bounding-set=-dac_override,-dac_read_search",
+                     test::program_path("durabilityctl"),
+                     "web",
                      "--listen",
                      "127.0.0.1:0",
                      "--socket",
@@ -113,12 +115,12 @@ class Web {
 constexpr std::string_view all_latched = "  - { topic: /*, serve: transient_local }\n";
 
 // A node that latches a map, and is killed when the daemon has it.
-void publish_map(const World& world, std::uint32_t aisle = 15) {
+void publish_map(const World& world, std::uint32_t aisle = 15, const std::string& robot = "") {
     const std::string file = (world.directory() / "map.cdr").string();
     std::ofstream(file, std::ios::binary) << occupancy_grid(aisle);
     const auto node = world.publisher(Vendor::fastdds,
                                       {"--topic",
-                                       "rt/map",
+                                       robot.empty() ? "rt/map" : "rt/" + robot + "/map",
                                        "--type-name",
                                        "nav_msgs::msg::dds_::OccupancyGrid_",
                                        "--type-information",
@@ -132,9 +134,10 @@ void publish_map(const World& world, std::uint32_t aisle = 15) {
                                        "--payload",
                                        file,
                                        "--node",
-                                       "map_server"});
+                                       robot + "map_server"});
     CHECK(not_acknowledged(*node) == "");
-    CHECK_THAT(run_tool_until(world, {"writers"}, {"/map_server"}), Contains("/map_server"));
+    const std::string name = "/" + robot + "map_server";
+    CHECK_THAT(run_tool_until(world, {"writers"}, {name}), Contains(name));
     meet(*node, Fate::killed);
 }
 
@@ -302,10 +305,14 @@ TEST_CASE("an open page equals a fresh one after each event of a day", "[web][cp
     Browser::Page map(browser, page_of(world, web));
     std::uint32_t aisle = 1;
     const auto publish = [&] {
-        const std::string newest = "document.querySelector('#messages img').src";
+        const std::string newest = "document.querySelector('#messages img')?.src ?? ''";
         const std::string before = map.evaluate(newest);
         publish_map(world, ++aisle);
-        CHECK(test::wait_until([&] { return map.evaluate(newest) != before; }, patience));
+        const auto shows_another = [&] {
+            const std::string now = map.evaluate(newest);
+            return now.starts_with("data:") && now != before;
+        };
+        CHECK(test::wait_until(shows_another, patience));
     };
     publish();
     publish();
@@ -379,6 +386,29 @@ TEST_CASE("a browser shows a crashed node, its map, and who has got that", "[web
     CHECK(page.evaluate("document.title") ==
           fmt::format("/map · What is kept on {}", machine.nodename));
     check_layout(page);
+}
+
+TEST_CASE("the page sums up many crashes, and names a missing permission", "[web][cpu:50]") {
+    if (lacks_browser()) return;
+    World world(all_latched);
+    world.start_daemon();
+    const Web web(world);
+    Browser browser;
+    Browser::Page page(browser, web.address());
+    for (const char* const robot : {"a", "b", "c", "d", "e"})
+        publish_map(world, 15, robot);
+    CHECK_THAT(
+        page.text_with("5 nodes have ended"),
+        Contains("5 nodes have ended") && Contains(" and 2 more") && !Contains("To drop it"));
+    page.evaluate("document.querySelector('#rescues summary').click()");
+    CHECK_THAT(page.text_with("To drop it"), Contains("To drop it"));
+    page.evaluate("document.querySelector('#rescues summary').click()");
+
+    const std::filesystem::path socket = world.directory() / "run/control.sock";
+    std::filesystem::permissions(socket, std::filesystem::perms::none);
+    CHECK_THAT(page.text_with("Permission denied"), Contains("Permission denied"));
+    std::filesystem::permissions(socket, std::filesystem::perms::owner_all);
+    check_equals_fresh(browser, page);
 }
 
 TEST_CASE("every topic and key and version can be found on the page", "[web][cpu:50]") {

@@ -49,7 +49,9 @@ std::vector<std::string> typed(const Command& command, std::vector<std::string> 
         words.push_back(mcap_operand(command));
     while (words.size() <= command.min_words)
         words.emplace_back("rt/map");
-    words.insert(words.end(), options.begin(), options.end());
+    // What follows the program of `exec` is that program's.
+    const auto place = command.name == "exec" ? words.begin() + 1 : words.end();
+    words.insert(place, options.begin(), options.end());
     return words;
 }
 
@@ -89,12 +91,15 @@ TEST_CASE("every command names what is wrong with its arguments") {
         const Ran option = run_tool(typed(command, {"--no-such-option"}));
         CHECK(option.status == 64);
         CHECK_THAT(option.output, Contains("no-such-option") && Contains("durabilityctl --help"));
-        auto words = typed(command);
-        while (words.size() <= command.max_words + 1)
-            words.emplace_back("too-many");
-        const Ran more = run_tool(words);
-        CHECK(more.status == 64);
-        CHECK_THAT(more.output, Contains(name + " does not take the word") && Contains("too-many"));
+        if (name != "exec") {
+            auto words = typed(command);
+            while (words.size() <= command.max_words + 1)
+                words.emplace_back("too-many");
+            const Ran more = run_tool(words);
+            CHECK(more.status == 64);
+            CHECK_THAT(more.output,
+                       Contains(name + " does not take the word") && Contains("too-many"));
+        }
         if (command.min_words > 0) {
             const Ran less = run_tool({name});
             CHECK(less.status == 64);

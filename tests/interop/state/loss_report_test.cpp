@@ -49,7 +49,7 @@ TEST_CASE("what a Cyclone DDS writer writes before its first match is named as l
     World world;
     world.start_daemon();
     const Peer writer = publish_before_match(world, persistent_table());
-    check_loss_is_named(world, {"3 samples", "durabilityd-client(7)", "TRANSIENT_LOCAL"});
+    check_loss_is_named(world, {"3 samples", "durabilityd-client(7)", "durabilityctl exec"});
     CHECK(kept_samples(world, "table") == 0);
     world.stop_daemon();
 }

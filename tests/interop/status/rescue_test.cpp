@@ -57,7 +57,7 @@ TEST_CASE("the overview and the page begin with the crash, and suggest keeping o
         expect_text(overview, "keep /emergency_stop", false);
         expect_text(overview, " ok ", false);
         const std::string page = console.page("/api/overview");
-        expect_text(page, R"("rescues":[{"headline":"/slam crashed )");
+        expect_text(page, R"("rescues":[{"node":"/slam","headline":"/slam crashed )");
         expect_text(page, R"("robot":"robot")");
         console.follow("To save it");
         console.follow("/emergency_stop (");
