@@ -332,10 +332,15 @@ std::uint64_t kept_samples(const World& world, const std::string& topic) {
     return kept;
 }
 
+// Without a topic, the readers of all topics.
+static std::string ask_for_readers(const World& world, const std::string& topic) {
+    return ask_daemon(world, topic.empty() ? Words{"readers"} : Words{"readers", topic});
+}
+
 bool await_served(const World& world, const std::string& topic, std::size_t matches) {
     const auto deadline = std::chrono::steady_clock::now() + patience;
     while (std::chrono::steady_clock::now() < deadline) {
-        const std::string text = ask_daemon(world, {"readers", topic});
+        const std::string text = ask_for_readers(world, topic);
         std::size_t met = 0;
         for (auto at = text.find("\"guid\""); at != std::string::npos;
              at = text.find("\"guid\"", at + 1))
@@ -353,7 +358,7 @@ Words match_by_type_name() {
 }
 
 bool has_settled(const World& world, const std::string& topic) {
-    const std::string text = ask_daemon(world, {"readers", topic});
+    const std::string text = ask_for_readers(world, topic);
     const auto says = [&](const char* part) { return text.find(part) != std::string::npos; };
     return !says("waiting") && !says("replaying") && !says("still checking");
 }

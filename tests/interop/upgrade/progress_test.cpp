@@ -24,10 +24,11 @@ TEST_CASE("readers that run through an upgrade get nothing again", "[live]") {
     const std::string ten = "--topic latched_a --durability transient_local --expect 10";
     const auto cyclone = world.subscriber(Vendor::cyclone, split_words(ten + " --stay"));
     const auto fastdds = world.subscriber(Vendor::fastdds, split_words(ten + " --stay"));
-    REQUIRE(await_served(world, "latched_a", 2));
+    // The daemon of release 1.0.0 refuses a request for the readers of one topic.
+    REQUIRE(await_served(world, "", 2));
     // These five reach the readers directly.
     const auto live = publish(world, Vendor::cyclone, five + " --start-seq 6", 3);
-    REQUIRE(test::wait_until([&] { return has_settled(world, "latched_a"); }, patience));
+    REQUIRE(test::wait_until([&] { return has_settled(world, ""); }, patience));
     is_killed ? world.kill_daemon() : world.stop_daemon();
 
     world.start_daemon_with({});

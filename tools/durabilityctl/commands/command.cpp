@@ -332,11 +332,18 @@ po::options_description described() {
     return options;
 }
 
+bool expects_value(const std::string& word) {
+    return word.starts_with("--") &&
+           std::ranges::any_of(command_options(), [&](const CommandOption& option) {
+               return !option.value.empty() && option.name == word.substr(2);
+           });
+}
+
 // All that follows the program of `exec` belongs to that program.
 Texts with_program_set_apart(Texts words) {
     bool is_exec = false;
     for (auto word = words.begin(); word != words.end() && *word != "--"; ++word) {
-        if (*word == "--timeout" && word + 1 != words.end()) {
+        if (expects_value(*word) && word + 1 != words.end()) {
             ++word;
         } else if (!word->starts_with('-')) {
             if (is_exec) words.insert(word, "--");
