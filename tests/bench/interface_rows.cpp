@@ -7,6 +7,7 @@
 
 #include "control/transfer_client.hpp"
 #include "durability/service.hpp"
+#include "support/places.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

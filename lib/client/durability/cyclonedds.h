@@ -91,7 +91,8 @@ static inline void durability_detail_mute_subscriber(dds_entity_t participant) {
 }
 
 // A reader of DCPSSubscription that calls none of the application's listeners.
-static inline dds_entity_t durability_detail_watch(dds_entity_t endpoint, dds_durability_kind_t durability) {
+static inline dds_entity_t durability_detail_watch(dds_entity_t endpoint,
+                                                   dds_durability_kind_t durability) {
     const dds_entity_t participant = dds_get_participant(endpoint);
     durability_detail_mute_subscriber(participant);
     dds_listener_t* const listener = dds_create_listener(NULL);
@@ -101,7 +102,8 @@ static inline dds_entity_t durability_detail_watch(dds_entity_t endpoint, dds_du
     dds_qos_t* const qos = dds_create_qos();
     dds_qset_history(qos, DDS_HISTORY_KEEP_ALL, 0);
     dds_qset_durability(qos, durability);
-    const dds_entity_t reader = dds_create_reader(participant, DDS_BUILTIN_TOPIC_DCPSSUBSCRIPTION, qos, listener);
+    const dds_entity_t reader =
+        dds_create_reader(participant, DDS_BUILTIN_TOPIC_DCPSSUBSCRIPTION, qos, listener);
     dds_delete_qos(qos);
     dds_delete_listener(listener);
     return reader;
