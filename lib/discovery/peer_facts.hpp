@@ -52,7 +52,8 @@ struct PeerFacts {
     bool evicts_by_timestamp{false};
     // A reader forgets the dispose of an instance of which it has had no value.
     bool drops_unknown_disposes{false};
-    // A writer that waits for acknowledgments takes a sequence number, and fills it with a GAP (5.5).
+    // A writer that waits for acknowledgments takes a sequence number, and fills it with a GAP
+    // (5.5).
     bool numbers_requests{false};
     // Another announcement of an endpoint with several addresses can crash the process (1.3).
     bool needs_single_locator{false};

@@ -130,9 +130,9 @@ struct TopicStatus {
     std::uint64_t evicted{0};     // gave way to newer ones
     std::uint64_t replayed{0};    // handed to late readers, each time
     std::vector<LimitCount> refused;
-    std::uint64_t resent{0};  // of `replayed`, samples that their reader may have had already
-    bool crash_cover{false};  // the topic is served only after a crash of its publisher
-    bool withheld{false};     // the publishers have ended, and none of their values is served
+    std::uint64_t resent{0};        // of `replayed`, samples that their reader may have had already
+    bool crash_cover{false};        // the topic is served only after a crash of its publisher
+    bool withheld{false};           // the publishers have ended, and none of their values is served
     bool is_protected{false};       // recorded under DDS Security
     bool until_launch_ends{false};  // with crash_cover: served after any end, within the launch
     bool local_readers{false};      // readers on other hosts are not served

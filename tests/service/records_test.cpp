@@ -98,7 +98,8 @@ TEST_CASE("what the readers of a process have had comes back as it was written")
     readers[other].is_begun = true;
     readers[other].is_vetoed = true;
     readers[other].reached = 9;
-    readers[other].join = {.lacks = {{Guid{}, 6}, {{prefix(5), EntityId{0x103}}, 2}}, .crossed_after = 4};
+    readers[other].join = {.lacks = {{Guid{}, 6}, {{prefix(5), EntityId{0x103}}, 2}},
+                           .crossed_after = 4};
     readers[of_another_participant].come(100);
     readers[of_another_participant].miss_only({{3, 5}, {9, 9}});
     readers[of_another_participant].go(60);

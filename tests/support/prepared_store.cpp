@@ -106,7 +106,8 @@ void prepare_store(const std::string& state_directory,
             payload[1] = 1;
             payload[4] = static_cast<std::uint8_t>(i);
             // The described type begins with the key.
-            if (topic.described && size > 8) payload[8] = std::exchange(payload[4], static_cast<std::uint8_t>(i % 2));
+            if (topic.described && size > 8)
+                payload[8] = std::exchange(payload[4], static_cast<std::uint8_t>(i % 2));
             if (!topic.payload.empty()) payload = topic.payload;
             batch.add(
                 group,

@@ -147,9 +147,9 @@ TEST_CASE("instances of a store at rest: keys, states, what is kept") {
     CHECK_THAT(table.output, Contains("KEY") && Contains("alive") && Contains("00000001"));
     const Ran json = run_tool({"instances", "rt/robots", "--state-dir", folder.state(), "--json"});
     CHECK_THAT(json.output,
-               Contains(R"("total":2)") && Contains(R"("samples":2)") &&
-                   Contains(R"("key":"0")") && Contains(R"("key":"1")") &&
-                   Contains(R"("state":"alive")") && Contains(R"("key_hash":"00000001)"));
+               Contains(R"("total":2)") && Contains(R"("samples":2)") && Contains(R"("key":"0")") &&
+                   Contains(R"("key":"1")") && Contains(R"("state":"alive")") &&
+                   Contains(R"("key_hash":"00000001)"));
 }
 
 TEST_CASE("instances says what is wrong with the question") {

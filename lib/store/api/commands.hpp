@@ -348,7 +348,7 @@ struct CheckHistory {
 };
 struct QueryStatus {
     std::uint64_t ticket{0};
-    bool totals_only{false};  // no groups: costs nothing, however many there are
+    bool totals_only{false};            // no groups: costs nothing, however many there are
     std::vector<std::string> topics{};  // whose groups are listed; empty: all
 };
 // For participants that begin: what those before them have left here. Everything that was submitted

@@ -225,11 +225,11 @@ struct Group {
     bool is_being_replaced{false};    // the running job commits a put, which has its own checkpoint
     bool is_withheld{false};          // see WithholdGroup
     bool key_unresolved_told{false};
-    bool has_dropped{false};        // see SamplesStored
-    bool lacks_rule{false};         // see OpenGroup; set by SegmentTable
-    Arrival released_through{0};    // see ReleaseDisposes
-    Arrival held_through{0};        // see DisposesHeld; 0: none waits
-    WriterIndex last_writer{0};     // samples of one writer come in rows
+    bool has_dropped{false};      // see SamplesStored
+    bool lacks_rule{false};       // see OpenGroup; set by SegmentTable
+    Arrival released_through{0};  // see ReleaseDisposes
+    Arrival held_through{0};      // see DisposesHeld; 0: none waits
+    WriterIndex last_writer{0};   // samples of one writer come in rows
     // Where it is; meta.storage is where it belongs.
     [[nodiscard]] StorageKind place() const { return place_; }
     [[nodiscard]] bool on_disk() const { return place_ == StorageKind::disk; }
@@ -286,8 +286,8 @@ struct Segment {
     IndexExtent index{};           // set by recovery, and then by Indexer, like the next two
     bool is_unchecked{false};      // the start has taken frames from the index
     bool is_index_refused{false};  // by the disk, in this run
-    bool obsolete{false};    // waits to be removed: on the list of the group's work
-    bool in_job{false};      // a job that runs syncs it
+    bool obsolete{false};          // waits to be removed: on the list of the group's work
+    bool in_job{false};            // a job that runs syncs it
     [[nodiscard]] std::uint64_t dead_bytes() const { return sample_bytes - live_bytes; }
 };
 
