@@ -34,11 +34,11 @@ std::string cure_of_limit(const Loss& loss) {
 
 ServeReason cause_and_cure(const Loss& loss) {
     const std::string samples = counted(loss.samples, "sample");
-    // Since version 0.8, its GUIDs begin with its vendor id.
+    // Without DDS Security, the GUIDs of Cyclone DDS 0.8 and later begin with the vendor id.
     const auto& prefix = loss.writer.prefix.octets;
-    const bool is_cyclone =
-        loss.cause == Loss::Cause::before_match || (prefix[0] == 0x01 && prefix[1] == 0x10);
-    const std::string cure_of_haste = fmt::format(
+    const bool is_cyclone = loss.cause == Loss::Cause::before_match ||
+                            (prefix[0] << 8U | prefix[1]) == vendor::eclipse.value;
+    const std::string advice_to_wait = fmt::format(
         "let the writer wait for the service and for storage (durabilityd-client(7)){}",
         is_cyclone ? ", or start a TRANSIENT or PERSISTENT writer with 'durabilityctl exec PROGRAM'"
                    : "");
@@ -53,16 +53,16 @@ ServeReason cause_and_cure(const Loss& loss) {
             return {fmt::format("a writer wrote {} before it had matched the daemon, and Cyclone "
                                 "DDS keeps nothing before a match",
                                 samples),
-                    cure_of_haste};
+                    advice_to_wait};
         case Loss::Cause::never_matched:
             return {"a writer ended before it had matched the daemon, so all that it wrote is lost",
-                    cure_of_haste};
+                    advice_to_wait};
         case Loss::Cause::short_history:
             return {fmt::format("a writer dropped {} that the daemon had not received", samples),
                     "make the writer RELIABLE, with a HISTORY as deep as the topic's contract"};
         case Loss::Cause::writer_ended:
             return {fmt::format("a writer ended with {} that the daemon had not received", samples),
-                    cure_of_haste};
+                    advice_to_wait};
         case Loss::Cause::incomplete_set:
             return {fmt::format("{} of an incomplete coherent set could not be kept", samples),
                     "see the reason in the event IncompleteSetDropped"};

@@ -46,9 +46,6 @@ std::map<const TopicRule*, const TopicRule*> unchanged_rules(std::span<const Top
     return successors;
 }
 
-}  // namespace
-namespace {
-
 bool is_exact(const TopicRule& rule) {
     return rule.keyed != KeyedChoice::automatic && rule.serve != ServeKind::never &&
            !is_pattern(rule.topic) && !is_pattern(rule.type);

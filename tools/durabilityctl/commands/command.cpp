@@ -171,7 +171,7 @@ constexpr std::array all_commands{
     Command{"Data",
             "exec",
             "PROGRAM...",
-            "Run a Cyclone DDS program so that no sample is lost.",
+            "Run a Cyclone DDS program, and wait for storage.",
             1,
             SIZE_MAX,
             "timeout",
