@@ -58,14 +58,14 @@ class ProfileFinder {
         const std::string name = value("ROS_DISTRO");
         if (name.empty()) return RosRelease::unknown;
         if (std::ranges::count(releases_before_iron, name) > 0) return RosRelease::until_humble;
-        return name == "iron" || name == "jazzy" ? RosRelease::iron_or_jazzy
-                                                 : RosRelease::since_kilted;
+        if (name == "iron" || name == "jazzy") return RosRelease::iron_or_jazzy;
+        return name == "kilted" || name == "lyrical" ? RosRelease::kilted_or_lyrical
+                                                     : RosRelease::after_lyrical;
     }
 
     [[nodiscard]] RosRange range() const {
         const std::string name = value("ROS_AUTOMATIC_DISCOVERY_RANGE");
-        const bool has_ranges = context_.release == RosRelease::iron_or_jazzy ||
-                                context_.release == RosRelease::since_kilted || !name.empty();
+        const bool has_ranges = context_.release >= RosRelease::iron_or_jazzy || !name.empty();
         if (nodes_.localhost_only) return has_ranges ? RosRange::localhost : RosRange::loopback;
         return has_ranges && (name.empty() || name == "SUBNET") ? RosRange::subnet
                                                                 : RosRange::unmanaged;
@@ -89,11 +89,10 @@ class ProfileFinder {
         const std::string new_default = default_file_named("DEFAULT_FASTDDS_PROFILES.xml");
         const bool has_old = !value(old_variable).empty();
         const bool has_new = !value(new_variable).empty();
-        const std::string distro = value("ROS_DISTRO");
         const auto note_ignored = [&](const char* ignored, const char* read) {
             if (value(ignored) == value(read)) return;
-            nodes_.notes.push_back(
-                fmt::format("{} is ignored: ROS 2 {} reads only {}.", ignored, distro, read));
+            nodes_.notes.push_back(fmt::format(
+                "{} is ignored: ROS 2 {} reads only {}.", ignored, value("ROS_DISTRO"), read));
         };
         switch (context_.release) {
             case RosRelease::unknown:
@@ -105,13 +104,14 @@ class ProfileFinder {
                 add_fastdds(old_variable, old_default);
                 if (has_new) note_ignored(new_variable, old_variable);
                 break;
-            case RosRelease::since_kilted: {
-                const bool reads_old = has_old && (distro == "kilted" || distro == "lyrical");
-                if (reads_old) add_fastdds(old_variable, new_default);
-                if (has_new || !reads_old) add_fastdds(new_variable, new_default);
-                if (has_old && !reads_old) note_ignored(old_variable, new_variable);
+            case RosRelease::kilted_or_lyrical:
+                if (has_old) add_fastdds(old_variable, new_default);
+                if (has_new || !has_old) add_fastdds(new_variable, new_default);
                 break;
-            }
+            case RosRelease::after_lyrical:
+                add_fastdds(new_variable, new_default);
+                if (has_old) note_ignored(old_variable, new_variable);
+                break;
         }
         if (profiles_.empty() && is_fastdds_expected()) add_fastdds_without_files();
     }

@@ -25,6 +25,7 @@ PeerFacts peer_facts(VendorId vendor) {
     }
     if (vendor == vendor::eclipse || vendor == vendor::eprosima || vendor == vendor::own)
         facts.dates_endpoints = facts.announces_first_held = facts.takes_repeats = true;
+    if (vendor == vendor::eclipse || vendor == vendor::eprosima) facts.is_heard_at_match = true;
     if (vendor == vendor::own) facts.names_one_address = true;
     if (vendor == vendor::opendds) {
         facts.ignores_coherent_sets = true;  // not over RTPS

@@ -36,6 +36,8 @@ struct PeerFacts {
     bool dates_endpoints{false};
     // A HEARTBEAT begins with the oldest sample that the writer still holds (5.5).
     bool announces_first_held{false};
+    // A writer sends a HEARTBEAT once it has matched a reliable reader, even without a sample.
+    bool is_heard_at_match{false};
     // A reader delivers a sample although it has had one with that PID_ORIGINAL_WRITER_INFO (5.2).
     bool takes_repeats{false};
     // A participant's default locator is a placeholder. Only its endpoints have true ones (1.3).

@@ -685,9 +685,7 @@ void WriterTable::report_unreceived(const ServedGroup& group,
     const discovery::EndpointData& data = source.data;
     const bool forgets = discovery::forgets_acknowledged(data.vendor, data.qos.durability);
     if (!status || (!status->heartbeat_seen && status->samples == 0)) {
-        // A writer of these vendors is heard once it has matched, even if it has written nothing.
-        const bool is_heard_at_match =
-            data.vendor == vendor::eclipse || data.vendor == vendor::eprosima;
+        const bool is_heard_at_match = discovery::peer_facts(data.vendor).is_heard_at_match;
         if ((forgets || (ended.has_exited && is_heard_at_match)) && !source.is_resumed &&
             !group.authors.contains(source.source) &&
             !parts_.losses.is_recorded_by_peer(group.meta.key, {source.source, {}}) &&
