@@ -34,14 +34,10 @@ std::string cure_of_limit(const Loss& loss) {
 
 ServeReason cause_and_cure(const Loss& loss) {
     const std::string samples = counted(loss.samples, "sample");
-    // Without DDS Security, the GUIDs of Cyclone DDS 0.8 and later begin with the vendor id.
-    const auto& prefix = loss.writer.prefix.octets;
-    const bool is_cyclone = loss.cause == Loss::Cause::before_match ||
-                            (prefix[0] << 8U | prefix[1]) == vendor::eclipse.value;
-    const std::string advice_to_wait = fmt::format(
-        "let the writer wait for the service and for storage (durabilityd-client(7)){}",
-        is_cyclone ? ", or start a TRANSIENT or PERSISTENT writer with 'durabilityctl exec PROGRAM'"
-                   : "");
+    const std::string advice_to_wait =
+        "let the writer wait for the service and for storage (durabilityd-client(7)); "
+        "'durabilityctl exec PROGRAM' does that for the TRANSIENT and PERSISTENT writers of "
+        "Cyclone DDS";
     switch (loss.cause) {
         case Loss::Cause::evicted:
             return {fmt::format("{} has evicted {}", option_of(loss.limit), samples),
