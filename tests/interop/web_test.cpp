@@ -386,6 +386,18 @@ TEST_CASE("a browser shows a crashed node, its map, and who has got that", "[web
     CHECK(page.evaluate("document.title") ==
           fmt::format("/map · What is kept on {}", machine.nodename));
     check_layout(page);
+
+    const std::string contrast = R"((() => {
+        const light = (colour) => colour.match(/\d+/g).slice(0, 3).reduce((sum, part) => sum + part / 3, 0);
+        const style = getComputedStyle(document.body);
+        const difference = light(style.color) - light(style.backgroundColor);
+        return difference > 150 ? 'dark' : difference < -150 ? 'light' : 'unreadable';
+    })())";
+    for (const char* scheme : {"dark", "light"}) {
+        page.call("Emulation.setEmulatedMedia",
+                  {{"features", {{{"name", "prefers-color-scheme"}, {"value", scheme}}}}});
+        CHECK(page.evaluate_until(contrast, scheme) == scheme);
+    }
 }
 
 TEST_CASE("the page sums up many crashes, and names a missing permission", "[web][cpu:50]") {
