@@ -23,7 +23,7 @@ namespace durability::discovery {
                                                 std::uint16_t id);
 
 // The inline QoS of our own: Fast DDS sees a dispose only with the key hash, Cyclone DDS and
-// OpenDDS want the key as payload besides (fact sheet, rule 3).
+// OpenDDS want the key as payload besides (fact sheet 1.5).
 [[nodiscard]] Buffer encode_departure(const Guid& guid);
 
 }  // namespace durability::discovery

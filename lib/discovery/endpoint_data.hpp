@@ -74,7 +74,7 @@ struct UnusableEndpoint {
     ByteView payload, const wire::StringLimits& limits, VendorId sender);
 
 // PL_CDR_LE with encapsulation header. DURABILITY, RELIABILITY, OWNERSHIP and DATA_REPRESENTATION
-// are always explicit (fact sheet, rule 5). Type information must be there only if look-ups of that
+// are always explicit (fact sheet 2.4). Type information must be there only if look-ups of that
 // type are answered: Cyclone DDS asks for it, and does not match until it has it (rule 19).
 [[nodiscard]] Buffer encode_endpoint(const EndpointData& data);
 

@@ -80,7 +80,7 @@ class Sedp {
 
     // Announces an own writer or reader, or its changed QoS; returns the number of the
     // announcement. Only `audience` learns of the endpoint. Readers are announced to Fast DDS
-    // as expecting inline QoS, to nobody else (fact sheet, rule 7). What stays on this host is told
+    // as expecting inline QoS, to nobody else (fact sheet 6.6). What stays on this host is told
     // to participants there. Sent by the next tick(), which is due at once.
     SequenceNumber announce(const EndpointData& data,
                             Audience audience = {},

@@ -318,7 +318,7 @@ class Spdp {
                                               const std::optional<Locator>& came_from,
                                               std::span<const Locator> current) const;
 
-    // Tells everybody that this participant leaves, with key hash and key (fact sheet, rule 3).
+    // Tells everybody that this participant leaves, with key hash and key (fact sheet 1.5).
     // Nothing is announced afterwards.
     void goodbye(rtps::Outbox& outbox);
 

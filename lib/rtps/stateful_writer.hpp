@@ -85,7 +85,7 @@ struct Change {
     std::shared_ptr<const Recipients> recipients;
     // What readers that were matched with `gets_alternative` get instead of `payload`.
     Buffer alternative_payload;
-    // What readers of that vendor get instead of `payload` (fact sheet, rule 7).
+    // What readers of that vendor get instead of `payload` (fact sheet 6.6).
     struct VendorPayload {
         VendorId vendor;
         Buffer payload;

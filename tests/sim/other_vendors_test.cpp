@@ -1,5 +1,5 @@
 // Vendors and releases whose announcements and HEARTBEATs mean something else than those of Cyclone
-// DDS 0.10 and Fast DDS 2.9 (rtps-interop.md, section 0a).
+// DDS 0.10 and Fast DDS 2.9 (rtps-interop.md, section 0).
 #include "sim/days/ros_process.hpp"
 
 #include <catch2/catch.hpp>
