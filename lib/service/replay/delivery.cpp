@@ -247,6 +247,11 @@ void Delivery::note_absence(LateReader& reader, MonoTime now) const {
                 reader.was_cut_off || (has_windows(group_, reader) &&
                                        now > after(group->opened, Timing::periodic_repair));
             reader.join.on_absence({MonoTime::min(), now});
+        } else if (is_remote && known->join.was_silent() &&
+                   (group == &group_ || reader.is_just_found)) {
+            // The outage that the last run has noticed has ended during the downtime.
+            reader.join.on_absence({MonoTime::min(), now});
+            reader.link_settles = after(now, Timing::periodic_repair);
         }
     }
     // A reader on a configured peer may be found only by the daemon's next announcement.
