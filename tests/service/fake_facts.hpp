@@ -53,7 +53,9 @@ struct Facts : DeliveryFacts {
     }
     MonoTime link_returned() const override { return MonoTime::min(); }
     bool may_have_expired(const LateReader&, MonoTime) const override { return false; }
-    MonoTime returning_until(const ServedGroup&) const override { return MonoTime::min(); }
+    MonoTime returning_until(const ServedGroup&, MonoTime) const override {
+        return MonoTime::min();
+    }
     MonoTime last_newcomer(const LateReader&) const override { return MonoTime::min(); }
     bool expects_writers(const LateReader&, MonoTime) const override { return false; }
     bool may_have_unnamed_writer(const LateReader&) const override { return false; }

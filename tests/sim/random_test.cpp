@@ -721,6 +721,10 @@ TEST_CASE("schedules in which a reader once had too little or too much") {
     }
 }
 
+TEST_CASE("a restarted daemon waits for a writer whose announcement is lost for 4 s") {
+    CHECK(Schedule(780'197'771, {.forgeries = true}).run() == "");
+}
+
 TEST_CASE("and so it is while disks stall, the power fails and what is gone expires",
           "[generator]") {
     play(500, {657, 5.3, 1'500}, [](std::uint64_t seed) {

@@ -123,7 +123,7 @@ bool may_miss_autodisposer(const ReaderScope& scope) {
 // Until when writers that were live before a restart or an outage may be discovered again.
 MonoTime known_writers_until(const ReaderScope& scope) {
     const LateReader& reader = scope.reader;
-    MonoTime until = scope.facts.returning_until(scope.group);
+    MonoTime until = scope.facts.returning_until(scope.group, scope.now);
     // A sample that waits for its ownership ruling is not listed, and its doubt would be lost.
     if (reader.request.is_resend_only) until = std::max(until, scope.group.undecided_until);
     if (reader.request.is_resend_only && may_have_autodisposed(scope))

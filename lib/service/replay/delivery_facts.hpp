@@ -64,7 +64,8 @@ class DeliveryFacts {
                                                              const LateReader& reader,
                                                              MonoTime since) const = 0;
     // After a start, until when live writers of the group may be undiscovered.
-    [[nodiscard]] virtual MonoTime returning_until(const ServedGroup& group) const = 0;
+    [[nodiscard]] virtual MonoTime returning_until(const ServedGroup& group,
+                                                   MonoTime now) const = 0;
     // When a link to another host seems to have returned last. min(): none has.
     [[nodiscard]] virtual MonoTime link_returned() const = 0;
     // Whether the reader's lease may have expired at other participants since that time, although

@@ -478,7 +478,7 @@ bool DomainFacts::may_have_expired(const LateReader& reader, MonoTime since) con
 }
 
 // A process that has been heard since the start gets as long again to announce its writers.
-MonoTime DomainFacts::returning_until(const ServedGroup& group) const {
+MonoTime DomainFacts::returning_until(const ServedGroup& group, MonoTime now) const {
     const Duration timeout = context_.timing().writer_answer;
     MonoTime until = MonoTime::min();
     // A publisher with a newer value may have started while the daemon was down.
@@ -492,6 +492,11 @@ MonoTime DomainFacts::returning_until(const ServedGroup& group) const {
         // A server may list its client long after the start.
         const MonoTime since = owner->is_listed ? std::max(started_, owner->found) : started_;
         until = std::max(until, after(since, owner->confirmed ? 2 * timeout : timeout));
+        // Packet loss can delay the announcements for longer. Their arrival raises no event.
+        if (owner->confirmed && from_.writers.endpoints().lacks_writers_of(writer.prefix))
+            until = std::max(
+                until,
+                std::min(after(now, Timing::unreachable), after(since, Timing::rediscovery)));
     }
     return group.returning.empty() ? std::max(until, group.undecided_until) : until;
 }

@@ -78,7 +78,7 @@ class DomainFacts final : public DeliveryFacts {
     [[nodiscard]] std::vector<Guid> awaited_launches(const ServedGroup& group,
                                                      const LateReader& reader,
                                                      MonoTime since) const override;
-    [[nodiscard]] MonoTime returning_until(const ServedGroup& group) const override;
+    [[nodiscard]] MonoTime returning_until(const ServedGroup& group, MonoTime now) const override;
     [[nodiscard]] MonoTime link_returned() const override;
     [[nodiscard]] bool may_have_expired(const LateReader& reader, MonoTime since) const override;
     [[nodiscard]] MonoTime last_newcomer(const LateReader& reader) const override;

@@ -344,7 +344,12 @@ MonoTime Join::answers_until(const ReaderScope& scope, bool catches_up) const {
         // A steady writer's next sample makes a repeat of its last one needless.
         if (scope.reader.request.is_resend_only)
             until = std::max(until, after(start, Timing::probe_answer));
-        const MonoTime timeout = after(std::min(pair.asked(), after(start, limit)), limit);
+        // New writers cannot prolong the wait for ever. One whose samples would be sent in its
+        // place is awaited for as long as it may return.
+        const bool is_author = scope.group.authors.contains(pair.traits.source);
+        const MonoTime last_awaited =
+            after(start, is_author ? std::max(limit, Timing::rediscovery) : limit);
+        const MonoTime timeout = after(std::min(pair.asked(), last_awaited), limit);
         if (pair.answer() == Pair::Answer::pending) until = std::max(until, timeout);
         // Only its samples show whether a writer with a persistence GUID has restarted its numbers.
         if ((catches_up || pair.traits.source != writer) &&

@@ -67,7 +67,7 @@ void TopicManager::retire_absent_owners(Now now) {
     owners_due_ = MonoTime::max();
     for (const auto& [key, group] : context_.groups.all()) {
         if (key.ownership != OwnershipKind::exclusive) continue;
-        const MonoTime until = replay_.facts().returning_until(*group);
+        const MonoTime until = replay_.facts().returning_until(*group, now.mono);
         if (now.mono >= until) {
             ingest_.writers().retire_absent(*group, now);
         } else {
