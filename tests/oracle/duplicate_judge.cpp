@@ -13,6 +13,7 @@ class DuplicateJudge {
   public:
     DuplicateJudge(const Model& model, std::size_t reader)
         : model_(model),
+          index_(reader),
           reader_(model.scenario.readers[reader]),
           record_(model.outcome.readers[reader]) {}
 
@@ -44,6 +45,7 @@ class DuplicateJudge {
     // The daemon has sent both.
     [[nodiscard]] Cause why_sent_again(const Sample& earlier, const Sample& copy) const {
         if (may_be_repeat(copy)) return Cause::newest_again;
+        if (may_follow_overheard_value(earlier, copy)) return Cause::shared_position;
         // Such a dispose follows the daemon's own value at once, and its live writer's values
         // later.
         if (!model_.is_value(copy.operation) &&
@@ -108,6 +110,30 @@ class DuplicateJudge {
         return has_other_sender;
     }
 
+    // A reader that is created during a sibling's replay can buffer an older value, and deliver it
+    // after another writer's newest. The repeat of that one reaches both readers.
+    [[nodiscard]] bool may_follow_overheard_value(const Sample& earlier, const Sample& copy) const {
+        const std::size_t value = copy.operation;
+        const Time replay = is_steady() ? 200ms : 5s;
+        const auto joins_meanwhile = [&](std::size_t sibling) {
+            const Time started = model_.outcome.readers[sibling].started;
+            return model_.scenario.readers[sibling].depth != reader_.depth &&
+                   earlier.at - std::max(started, record_.started) < replay;
+        };
+        if (std::ranges::none_of(model_.siblings_of(index_, value, earlier.at), joins_meanwhile))
+            return false;
+        const auto& operations = model_.scenario.operations;
+        bool has_older = false;
+        for (std::size_t other = 0; other < operations.size(); ++other) {
+            if (!matches(model_.writer_of(other), reader_)) continue;
+            if (other > value && is_known_replacement(other, copy)) return false;
+            has_older = has_older ||
+                        (other < value && model_.instance_of(other) == model_.instance_of(value) &&
+                         operations[other].writer != operations[value].writer);
+        }
+        return has_older;
+    }
+
     // Whether values with a LIFESPAN have pushed the value out of the depth by then.
     [[nodiscard]] bool is_evicted_by_expired(std::size_t value, Time time) const {
         int expiring = 0;
@@ -136,6 +162,7 @@ class DuplicateJudge {
     }
 
     const Model& model_;
+    std::size_t index_;
     const Reader& reader_;
     const ReaderRecord& record_;
 };
