@@ -195,7 +195,14 @@ class DayRules {
                 return is_kept_ && other.topic == subscriber.topic && is_map(other.topic) &&
                        other.messages.empty() && other.life.overlaps(wait);
             });
-        return wait.to + (awaits_map ? time_for_first_map : 0s);
+        // After a link has returned, the daemon searches for the publishers behind it, and then
+        // sends.
+        const bool follows_outage =
+            std::ranges::any_of(timeline_.link_down, [&](const Period& down) {
+                return wait.overlaps({down.to, down.to + time_to_record});
+            });
+        return wait.to + (awaits_map ? time_for_first_map : 0s) +
+               (follows_outage ? time_to_send : 0s);
     }
 
     // The parts of the last message of `publisher` that `subscriber` must get.
