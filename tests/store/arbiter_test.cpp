@@ -1,5 +1,7 @@
 #include "store_world.hpp"
 
+#include "store/index/ownership.hpp"
+
 #include <catch2/catch.hpp>
 
 namespace arbiter_test {
@@ -41,6 +43,19 @@ TEST_CASE("arbiter: a backlog loses only to the later values that it is ranked w
     world.drop();
     REQUIRE(world.open(wall_at(130)));
     CHECK(world.kept(world.opened("state").handle) == kept);
+}
+
+TEST_CASE("arbiter: a copy from before its writer's lapse claims nothing") {
+    using Standing = store::Ownership::Standing;
+    const auto [written, standing] =
+        GENERATE(std::pair{99, Standing::owner}, std::pair{101, Standing::outranked});
+    const Guid owner = writer_guid(1);
+    const auto strength_of = [&](const Guid& writer) { return writer == owner ? 20 : 10; };
+    store::Ownership ownership;
+    ownership.drop_until(owner, wall_at(100));
+    ownership.add_copy({}, {owner, wall_at(written)});
+    CHECK(ownership.standing({}, {writer_guid(2), wall_at(102)}, infinite_duration, strength_of) ==
+          standing);
 }
 
 }  // namespace arbiter_test

@@ -47,6 +47,11 @@ void Ownership::add(const InstanceKey& instance, const Claim& claim) {
         lapse->second.last_claim = std::max(lapse->second.last_claim, claim.written);
 }
 
+void Ownership::add_copy(const InstanceKey& instance, const Claim& claim) {
+    const auto dropped = dropped_until_.find(claim.writer);
+    if (dropped == dropped_until_.end() || claim.written > dropped->second) add(instance, claim);
+}
+
 void Ownership::lapse(const Guid& writer, WallTime noticed, Duration lease, WallTime seen_alive) {
     Lapse& lapse = lapses_[writer] = {noticed, lease, std::min(seen_alive, noticed) - lease};
     for (auto& entry : claims_) {
@@ -71,6 +76,7 @@ void Ownership::drop_lapsed() {
 }
 
 void Ownership::drop_until(const Guid& writer, WallTime last) {
+    dropped_until_[writer] = last;
     drop_if([&](const Claim& claim) { return claim.writer == writer && claim.written <= last; });
 }
 
@@ -96,6 +102,7 @@ void Ownership::unregister(const InstanceKey& instance, const Guid& writer) {
 
 void Ownership::drop_writers(const std::function<bool(const Guid&)>& is_gone) {
     drop_if([&](const Claim& claim) { return is_gone(claim.writer); });
+    std::erase_if(dropped_until_, [&](const auto& entry) { return is_gone(entry.first); });
 }
 
 void Ownership::drop_if(const std::function<bool(const Claim&)>& has_ended) {

@@ -30,6 +30,8 @@ class Ownership {
                                     Duration deadline,
                                     const StrengthOf& strength_of) const;
     void add(const InstanceKey& instance, const Claim& claim);
+    // For another daemon's copy, which may have been written before the writer's claims have ended.
+    void add_copy(const InstanceKey& instance, const Claim& claim);
     // The sample of `owner` was accepted, so all stronger claims until then had lapsed.
     void drop_stronger(const InstanceKey& instance,
                        const Claim& owner,
@@ -74,6 +76,7 @@ class Ownership {
     std::map<InstanceKey, std::vector<Claim>> claims_;
     std::set<Guid> unconfirmed_;
     std::map<Guid, Lapse> lapses_;
+    std::map<Guid, WallTime> dropped_until_;
     Phase phase_{Phase::live};
 };
 

@@ -41,6 +41,12 @@ WallTime claimed_at(const Group& group, const Arbiter::Candidate& sample) {
     return std::clamp<WallTime>(to_wall_time(written), judged - latency, judged);
 }
 
+// The arrival of a copy is no sign of its writer's life, so its claim dates from its timestamp.
+WallTime written_by(const SampleIndex::Entry& copy, WallTime latest) {
+    return copy.source_timestamp.valid() ? std::min(latest, to_wall_time(copy.source_timestamp))
+                                         : latest;
+}
+
 // Whether a stored value of the writer `other` is newer than a sample that has arrived late.
 bool outdates_late_sample(const Group& group,
                           const SourceWriter& other,
@@ -323,7 +329,11 @@ void Arbiter::record(const Candidate& sample, Ruling ruling) {
     if (is_unregister(sample.entry->flags)) return group_.ownership.unregister(instance, writer);
     if (sample.from_daemon && !group_.live_writers.contains(writer)) return;
     const Ownership::Claim claim{writer, claimed_at(group_, sample)};
-    group_.ownership.add(instance, claim);
+    if (sample.from_daemon) {
+        group_.ownership.add_copy(instance, {writer, written_by(*sample.entry, claim.written)});
+    } else {
+        group_.ownership.add(instance, claim);
+    }
     if (ruling != Ruling::accept) return;
     // Only a moved sample is accepted from before its owner's claim. Any other that seems earlier
     // shows that the clock was set back.
@@ -350,8 +360,7 @@ void Arbiter::record_copies(WriterIndex writer, WallTime now) {
         record({writer,
                 &entry,
                 has_key ? &index.instance(entry.instance).key : nullptr,
-                entry.source_timestamp.valid() ? std::min(now, to_wall_time(entry.source_timestamp))
-                                               : now},
+                written_by(entry, now)},
                Ruling::discard);
     });
 }
