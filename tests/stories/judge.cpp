@@ -181,7 +181,10 @@ class Judge {
                        fmt::format("r{} holds #{}, which is disposed", reader, *held));
         } else if (!held) {
             // After any other end, only the readers that knew the writer dispose its instances.
-            if (autodisposes && running_readers_.at(reader) < end->second.step) return;
+            if (autodisposes &&
+                (running_readers_.at(reader) < end->second.step ||
+                 observation_.seem_to_have_met.contains({reader, operation.writer})))
+                return;
             report(Flaw::lost_sample, fmt::format("r{} lacks #{}", reader, last));
         } else if (*held != last) {
             report(Flaw::wrong_state,

@@ -116,6 +116,12 @@ bool SimNetwork::route_on_bridge(Machine from,
     return has_listener || !has_host;
 }
 
+bool SimNetwork::is_stalled(Machine from, MonoTime time) const {
+    return std::ranges::any_of(stalled_until_, [&](const auto& stall) {
+        return stall.first.first == from && stall.second > time;
+    });
+}
+
 MonoTime SimNetwork::after_stall(Machine from, Machine to, MonoTime now) {
     if (stalls.longest == Duration{}) return now;
     MonoTime& until = stalled_until_[{from, to}];

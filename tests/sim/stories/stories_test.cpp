@@ -111,6 +111,11 @@ class Player {
             case Action::crash_writer:
                 return writers_[subject].end(Ending::killed);
             case Action::start_reader:
+                for (std::size_t writer = 0; writer < writers_.size(); ++writer) {
+                    if (!writers_[writer].is_running() &&
+                        world_.is_stalled(writers_[writer].process()))
+                        seem_to_have_met_.emplace(subject, writer);
+                }
                 return trace(
                     to_string(readers_.emplace_back(stage_, story_.scenario.readers[subject])
                                   .process()
@@ -194,6 +199,7 @@ class Player {
 
     bool is_right(std::optional<stories::Status> status) {
         stories::Observation observation{played_, {}, std::move(status)};
+        observation.seem_to_have_met = seem_to_have_met_;
         for (const ReaderProgram& reader : readers_) {
             observation.histories[observation.readers.size()] = reader.taken_at_answer();
             observation.readers.push_back(reader.taken());
@@ -234,7 +240,8 @@ class Player {
     std::deque<ReaderProgram> readers_;
     // The processes and daemons that hear each other only from that time on.
     std::multimap<MonoTime, std::pair<const Application*, std::size_t>> undiscovered_;
-    std::size_t played_{0};  // steps
+    std::set<std::pair<std::size_t, std::size_t>> seem_to_have_met_;  // see Observation
+    std::size_t played_{0};                                           // steps
     std::set<std::string> events_;
     stories::Findings findings_;
 };
@@ -272,6 +279,7 @@ TEST_CASE("stories: races that few seeds have") {
         900681,     // a reader starts just after the crash of a writer with autodispose
         910248,     // a new primary's samples arrive as copies beside a live standby
         605929106,  // a rebooted daemon has copies of a writer with autodispose before it finds it
+        780197358,  // a copy of a crashed owner's sample arrives while the standby's samples wait
     });
     check_stories(
         {
