@@ -301,6 +301,7 @@ void DomainService::on_replay_event(const participant::ParticipantEvent& event, 
         departed_.on_lost(view(), lost->guid, now);
     } else if (const auto* gone = std::get_if<discovery::ParticipantLost>(&event)) {
         services_->on_participant_lost(gone->prefix, gone->reason, now);
+        departed_.on_participant_lost(view(), gone->prefix, now);
     } else if (const auto* peer = std::get_if<discovery::ParticipantFound>(&event)) {
         services_->on_participant(peer->data, now);
     } else if (const auto* moved = std::get_if<discovery::ParticipantChanged>(&event)) {

@@ -291,4 +291,20 @@ TEST_CASE("a resend does not reach a VOLATILE reader in the process of a durable
     }
 }
 
+TEST_CASE("the status lists a served reader whose participant has said goodbye for it") {
+    World world;
+    world.start_daemon();
+    Application& talker = world.start_application(vendor::eclipse);
+    world.write_history(talker, 3);
+    world.end_application(talker, Ending::farewell);
+    Application& listener = world.start_application(GENERATE(vendor::eprosima, vendor::eclipse));
+    const AppReader& reader = world.create_reader(listener, {});
+    REQUIRE(world.run_until([&] { return reader.count() == 3; }, 10s));
+    world.end_application(listener, Ending::farewell);
+    world.run(1s);
+    const std::vector<ReaderStatus> departed = world.daemon().status().departed_readers;
+    REQUIRE(departed.size() == 1);
+    CHECK(departed.front().sent == 3);
+}
+
 }  // namespace absence_test

@@ -23,6 +23,14 @@ void DepartedReaders::on_described(const DomainView& domain, const Guid& endpoin
         reader->second.node = domain.graph.node_of(endpoint);
 }
 
+void DepartedReaders::on_participant_lost(const DomainView& domain,
+                                          const GuidPrefix& participant,
+                                          Now now) {
+    auto at = present_.lower_bound({participant, {}});
+    while (at != present_.end() && at->first.prefix == participant)
+        on_lost(domain, Guid{(at++)->first}, now);
+}
+
 void DepartedReaders::on_lost(const DomainView& domain, const Guid& reader, Now now) {
     const auto present = present_.extract(reader);
     if (!present) return;

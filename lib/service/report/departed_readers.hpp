@@ -18,6 +18,9 @@ class DepartedReaders {
     void on_described(const DomainView& domain, const Guid& endpoint);
     // Before replay learns of the loss.
     void on_lost(const DomainView& domain, const Guid& reader, Now now);
+    // Likewise. Discovery reports the participant's readers afterwards, when replay has forgotten
+    // what they were sent.
+    void on_participant_lost(const DomainView& domain, const GuidPrefix& participant, Now now);
 
     // Oldest first.
     [[nodiscard]] const std::deque<ReaderStatus>& all() const { return departed_; }
