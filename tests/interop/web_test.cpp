@@ -292,6 +292,25 @@ void import_map(const World& world, const std::string& topic, int width, int hei
                  Contains("imported"));
 }
 
+TEST_CASE("a crashed publisher whose map was replaced has ended before its lease", "[web]") {
+    World world(all_latched);
+    world.start_daemon();
+    publish_map(world, 1);
+    publish_map(world, 2);
+    nlohmann::json replaced;
+    REQUIRE(test::wait_until(
+        [&] {
+            const auto status = nlohmann::json::parse(ask_daemon(world, {"writers"}));
+            for (const nlohmann::json& writer : status.at("writers")) {
+                if (writer.at("retained_samples") == 0) replaced = writer;
+            }
+            return !replaced.is_null();
+        },
+        patience));
+    CAPTURE(replaced.dump());
+    CHECK((replaced.at("alive") == false || replaced.contains("end_time_ns")));
+}
+
 TEST_CASE("an open page equals a fresh one after each event of a day", "[web][cpu:50]") {
     if (lacks_browser()) return;
     // NOLINTNEXTLINE(concurrency-mt-unsafe)

@@ -278,15 +278,14 @@ void SourceTable::on_port_closed(const ServedGroup& group, const Guid& source) {
 
 SourceTable::Ending SourceTable::ending_of(const Guid& source) const {
     const Publisher& publisher = of(source);
-    return {publisher.node.empty() ? publisher.program : publisher.node, name_of_end(publisher)};
+    const std::string_view how = name_of_end(publisher);
+    if (how.empty() && has_crashed(source)) return closed_.at(source);
+    return {publisher.node.empty() ? publisher.program : publisher.node, how, publisher.ended_at};
 }
 
 SourceTable::Ending SourceTable::take_ending(const Guid& source) {
     Ending ending = ending_of(source);
-    if (const auto closed = closed_.extract(source)) {
-        if (ending.how.empty()) ending = closed.mapped();
-        ending.has_closed_port = true;
-    }
+    ending.has_closed_port = closed_.erase(source) != 0;
     return ending;
 }
 

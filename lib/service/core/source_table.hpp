@@ -94,10 +94,13 @@ class SourceTable {
     void on_deaf(MonoTime until) { deaf_until_ = until; }
 
     struct Ending {
-        std::string name;      // of the node, or else of the program
-        std::string_view how;  // see name_of_end()
+        std::string name;                // of the node, or else of the program
+        std::string_view how;            // see name_of_end()
+        MonoTime time{MonoTime::min()};  // see Publisher::ended_at
         bool has_closed_port{false};
     };
+    // Also of a crashed source whose row a successor has purged.
+    [[nodiscard]] Ending ending_of(const Guid& source) const;
     // Describes the end of a source whose last writer has been removed, and ends has_crashed().
     [[nodiscard]] Ending take_ending(const Guid& source);
 
@@ -232,7 +235,6 @@ class SourceTable {
     // Leaves the records. Nothing: the source has no row.
     std::optional<PublisherLife> take_row(const Guid& source);
     void erase_records(const Guid& source, const Publisher& removed);
-    [[nodiscard]] Ending ending_of(const Guid& source) const;
 
     Context& context_;
     bool is_first_of_boot_;

@@ -253,14 +253,15 @@ TopicStatus status_of(const DomainSnapshot& domain, const store::GroupStatus& st
     return topic;
 }
 
-void note_end(const DomainSnapshot& domain, const Publisher& publisher, EndpointOwner& owner) {
-    owner.end = name_of_end(publisher);
+void note_end(const DomainSnapshot& domain, const Guid& source, EndpointOwner& owner) {
+    const SourceTable::Ending ending = domain.sources.ending_of(source);
+    owner.end = ending.how;
     if (owner.end.empty()) return;
-    if (publisher.ended_at != MonoTime::min()) {
-        owner.ended = domain.now.mono - publisher.ended_at;
+    if (ending.time != MonoTime::min()) {
+        owner.ended = domain.now.mono - ending.time;
         owner.end_time = (domain.now.wall - owner.ended).time_since_epoch();
     }
-    const ProcessEnd& process = publisher.process_end;
+    const ProcessEnd& process = domain.sources.of(source).process_end;
     if (process.kind == ProcessEnd::Kind::exited) owner.exit_status = process.number;
     if (process.kind == ProcessEnd::Kind::signaled) owner.signal = process.number;
     owner.is_status_unknown = process.kind == ProcessEnd::Kind::unknown;
@@ -284,7 +285,7 @@ WriterStatus status_of(const DomainSnapshot& domain,
     const Publisher& publisher = domain.sources.of(known.source_writer);
     writer.owner.node = publisher.node;
     writer.owner.program = publisher.program;
-    note_end(domain, publisher, writer.owner);
+    note_end(domain, known.source_writer, writer.owner);
     if (group == nullptr) return writer;
     judge_ended(forecast, writer);
     for (const auto& [guid, source] : group->writers) {
@@ -424,7 +425,7 @@ EndpointOwner owner_of(const DomainSnapshot& domain, Side side, const Guid& endp
     EndpointOwner owner;
     owner.node = domain.sources.of(endpoint).node;
     if (owner.node.empty()) owner.node = domain.graph.node_of(endpoint);
-    note_end(domain, domain.sources.of(endpoint), owner);
+    note_end(domain, endpoint, owner);
     const auto& own = side == Side::ingest ? domain.ingest_side : domain.replay_side;
     const discovery::RemoteParticipant* remote = own.spdp().find(endpoint.prefix);
     if (remote == nullptr) return owner;
