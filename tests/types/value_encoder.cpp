@@ -82,7 +82,7 @@ class Encoder {
         align(width);
         for (std::size_t i = 0; i < width; ++i) {
             const std::size_t shift = encoding_.order() == std::endian::little ? i : width - 1 - i;
-            bytes_.push_back(shift < 8 ? static_cast<std::uint8_t>(value >> 8 * shift) : 0);
+            bytes_.push_back(static_cast<std::uint8_t>(shift < 8 ? value >> 8 * shift : 0));
         }
     }
     void string(const std::string& text) {
