@@ -23,6 +23,6 @@ durabilityd_add_test(durability_oracle_test PROGRAM sim_tests LABELS sim BY_CASE
     LIBS durability_oracle durability_sim_world durability_test_processes)
 
 durabilityd_add_test(durability_stories_test PROGRAM sim_tests LABELS sim BY_CASE
-    SOURCES stories/member_stories_test.cpp stories/members_test.cpp stories/reader_program.cpp stories/stories_test.cpp
-        stories/table_world.cpp stories/writer_program.cpp
+    SOURCES stories/answers_test.cpp stories/member_stories_test.cpp stories/members_test.cpp stories/reader_program.cpp
+        stories/stories_test.cpp stories/table_world.cpp stories/writer_program.cpp
     LIBS durability_stories durability_sim_world)

@@ -172,6 +172,9 @@ void Join::open_discovery_window(const ReaderScope& scope, const SourceWriter& w
     if (is_interrupted_ && window.since == MonoTime::min()) window.since = scope.now;
     if (after(window.since, window.timeout) <= scope.now) return;
     window.after = scope.progress.arrival_at(window.since);
+    // A writer from before the daemon's restart may still have to send the reader its history.
+    if (scope.reader.was_served_before() && writer.appeared == MonoTime::min())
+        window.is_writer_new = false;
     // A restarted daemon may find a new writer, and store its samples, before it finds the reader.
     if (scope.reader.entry == LateReader::Entry::stayed && writer.appeared != MonoTime::min()) {
         window.after = scope.progress.arrival_at(writer.appeared);
@@ -569,11 +572,21 @@ OpenJoin Join::summary(const ReaderScope& scope) const {
     if (is_reader_silent()) open.add_lack({}, scope.progress.arrival_at(silent_since_));
     for (const auto& [source, lack] : doubts_.lacks)
         open.add_lack(source, lack.after);
+    std::set<Guid> histories = doubts_.order.histories;
     for (const auto& [writer, pair] : pairs_) {
         const Window& window = pair.window();
         if (pair.is_active() && scope.group.writers.contains(writer) &&
             (window.may_drop || !window.is_trusted))
             open.add_lack(pair.traits.source, window.after);
+        if (pair.is_delivering()) histories.insert(pair.traits.source);
+    }
+    if (histories.empty()) return open;
+    // The next run repeats the values that another writer's history may have followed.
+    for (const auto* values : {&checked_, &doubts_.order.sent}) {
+        for (const auto& [series, value] : *values) {
+            if (histories.size() > histories.count(value.id.writer))
+                open.crossed_after = std::min(open.crossed_after, value.arrival - 1);
+        }
     }
     return open;
 }
