@@ -312,7 +312,6 @@ class Participant {
         Guid reader;
         std::vector<Arrival> arrivals;
         std::size_t max_octets{0};
-        bool takes_unchecked{false};
     };
     [[nodiscard]] std::optional<PayloadRequest> next_payload_request();
     // False: it has nothing to ask for.
@@ -320,10 +319,6 @@ class Participant {
     // Payload and inline QoS sent to readers so far, repeats included; octets.
     [[nodiscard]] std::uint64_t user_octets_sent() const { return outbox_.user_octets(); }
     void hold_large_samples(MonoTime until) { outbox_.hold_large_samples(until); }
-    void continue_sample(EntityId replay_writer,
-                         const Guid& reader,
-                         const rtps::SampleGrowth& growth,
-                         MonoTime now);
     void provide_payloads(EntityId replay_writer,
                           const Guid& reader,
                           std::vector<rtps::ReplaySample> samples,

@@ -513,11 +513,8 @@ std::optional<Participant::PayloadRequest> Participant::next_payload_request() {
                 // Another replay writer is next.
                 payload_wishes_.pop_front();
                 payload_wishes_.push_back(id);
-                return PayloadRequest{id,
-                                      read->reader,
-                                      std::move(read->arrivals),
-                                      read->max_octets,
-                                      read->takes_unchecked};
+                return PayloadRequest{
+                    id, read->reader, std::move(read->arrivals), read->max_octets};
             }
             replay->second.may_want_payloads = false;
         }
@@ -533,16 +530,6 @@ void Participant::provide_payloads(EntityId replay_writer,
     const auto replay = replays_.find(replay_writer);
     if (replay == replays_.end()) return;
     replay->second.writer->provide(reader, std::move(samples), now, outbox_);
-    touch(replay_writer, replay->second);
-}
-
-void Participant::continue_sample(EntityId replay_writer,
-                                  const Guid& reader,
-                                  const rtps::SampleGrowth& growth,
-                                  MonoTime now) {
-    const auto replay = replays_.find(replay_writer);
-    if (replay == replays_.end()) return;
-    replay->second.writer->continue_sample(reader, growth, now, outbox_);
     touch(replay_writer, replay->second);
 }
 

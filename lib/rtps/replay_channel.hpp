@@ -28,9 +28,6 @@ struct ReplaySample {
     ByteView payload;
     std::shared_ptr<const void> bytes;
     bool has_large_fragments{false};  // set by ReplayReader before the first one is sent
-    // Set: the store has read only so many bytes of the payload, and has not checked them. The last
-    // fragment waits; see ReplayReader::continue_sample().
-    std::optional<std::size_t> unchecked{};
 };
 
 class ReplayChannel {

@@ -1,6 +1,5 @@
 #include "rtps/replay_reader.hpp"
 
-#include "base/invariant.hpp"
 #include "wire/inline_qos.hpp"
 
 #include <algorithm>
@@ -96,34 +95,13 @@ std::size_t ReplayReader::supersede(std::uint64_t instance,
             !is_replaced(sample.source_timestamp)) {
             continue;
         }
-        give_up(loaded, now);
+        // Its size stays what was counted.
+        sample.available = false;
+        charge(loaded, 0);
         ++count;
+        if (loaded.number < next_send_ && traits_.reliable) heartbeat_due_ = now;
     }
     return count;
-}
-
-// The sample's size stays what was counted.
-void ReplayReader::give_up(Loaded& loaded, MonoTime now) {
-    loaded.sample.available = false;
-    charge(loaded, 0);
-    if (loaded.number < next_send_ && traits_.reliable) heartbeat_due_ = now;
-}
-
-void ReplayReader::continue_sample(const SampleGrowth& growth, MonoTime now) {
-    for (Loaded& loaded : loaded_) {
-        if (loaded.sample.arrival != growth.arrival || !loaded.sample.unchecked) continue;
-        loaded.sample.unchecked = growth.unchecked;
-        if (!growth.is_available) give_up(loaded, now);
-    }
-}
-
-bool ReplayReader::awaits_store(const Loaded& loaded) const {
-    const ReplaySample& sample = loaded.sample;
-    if (!sample.unchecked || !sample.available || !loaded.requested.empty()) return false;
-    const std::size_t end =
-        std::size_t{loaded.fragments_sent + channel_.fragments_per_submessage(sample)} *
-        channel_.fragment_size(sample);
-    return end > *sample.unchecked || end >= sample.payload.size();
 }
 
 void ReplayReader::extend(SequenceNumber high, MonoTime now) {
@@ -506,7 +484,7 @@ ReplayReader::Step ReplayReader::send_next(const ReplayContext& context,
     // Large samples that are under way, or asked for again from their first fragment.
     if (Loaded* const loaded = under_way()) {
         loaded->is_held = loaded->is_held || must_hold_last_part(*loaded, context);
-        if (loaded->is_held || awaits_store(*loaded)) return Step::blocked;
+        if (loaded->is_held) return Step::blocked;
         if (now < out.large_from() || (!window_open && !pacer_.allows(now))) return Step::paced;
         send_loaded(*loaded, context, now, out);
         return Step::sent;
@@ -557,7 +535,6 @@ ReplayReader::Step ReplayReader::begin_next(const ReplayContext& context,
         loaded->sample.has_large_fragments = true;
         loaded->fragments = channel_.fragment_count(loaded->sample);
     }
-    if (awaits_store(*loaded)) return Step::blocked;
     next_send_ = next(*owned);
     loaded_octets_ -= wire_size(loaded->sample);
     if (!loaded->sample.available) {
@@ -634,9 +611,6 @@ std::uint32_t ReplayReader::send_fragments(SequenceNumber number,
     if (first == 1 && number == share_.next_owned(acked_)) skip_shared_position(context, out);
     const std::uint32_t count =
         channel_.fragments(number, sample, first, loses_packets() ? 1 : last - first + 1, out);
-    invariant(!sample.unchecked || std::size_t{first + count - 1} * channel_.fragment_size(sample) <
-                                       sample.payload.size(),
-              "no reader can complete an unchecked sample");
     since_heartbeat_ += count * channel_.fragment_size(sample);
     return count;
 }

@@ -52,12 +52,6 @@ struct ReplayReaderTraits {
     bool has_stored_position{false};
 };
 
-struct SampleGrowth {
-    Arrival arrival{0};
-    std::optional<std::size_t> unchecked{};  // see ReplaySample
-    bool is_available{true};
-};
-
 struct ReplayContext {
     std::int32_t& heartbeat_count;
     const ReplayNumbers& numbers;
@@ -177,15 +171,6 @@ class ReplayReader {
     [[nodiscard]] std::vector<Arrival> next_read(const ReplayContext& context);
     // What the last next_read() asked for, in the same order: all of it or the beginning.
     void provide(std::vector<ReplaySample> samples);
-    // Whether the first sample of the last next_read() may be provided unchecked. Its number is
-    // never sent again after a restart, so no other run can complete what the reader has of it.
-    [[nodiscard]] bool takes_unchecked() const {
-        return !reading_.empty() && may_take_large_fragments() &&
-               single_use_.contains(reading_.front());
-    }
-    // More of an unchecked sample was read, or it is checked, or it is given up and ends with a
-    // GAP.
-    void continue_sample(const SampleGrowth& growth, MonoTime now);
 
   private:
     struct Loaded {
@@ -224,9 +209,6 @@ class ReplayReader {
     void number_set(SequenceNumber number, ReplaySample& sample);
     void acknowledge(SequenceNumber base);
     void charge(Loaded& loaded, std::size_t octets);
-    void give_up(Loaded& loaded, MonoTime now);
-    // Whether the sample's next DATA_FRAG has to wait for the store.
-    [[nodiscard]] bool awaits_store(const Loaded& loaded) const;
     [[nodiscard]] Step send_next(const ReplayContext& context, MonoTime now, Outbox& out);
     [[nodiscard]] Step begin_next(const ReplayContext& context, MonoTime now, Outbox& out);
     // The first sample of which some fragments went out and others did not; null when there is

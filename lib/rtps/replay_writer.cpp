@@ -468,10 +468,7 @@ std::optional<ReplayRead> ReplayWriter::next_read() {
         Process& process = *find(reader->guid()).process;
         std::vector<Arrival> arrivals = reader->next_read(context(process, *reader));
         if (!arrivals.empty())
-            return ReplayRead{reader->guid(),
-                              std::move(arrivals),
-                              replay_pace::read_ahead,
-                              reader->takes_unchecked()};
+            return ReplayRead{reader->guid(), std::move(arrivals), replay_pace::read_ahead};
     }
     return std::nullopt;
 }
@@ -483,16 +480,6 @@ void ReplayWriter::provide(const Guid& reader,
     const auto [process, target] = find(reader);
     if (target == nullptr) return;
     target->provide(std::move(samples));
-    pump(*process, *target, now, out);
-}
-
-void ReplayWriter::continue_sample(const Guid& reader,
-                                   const SampleGrowth& growth,
-                                   MonoTime now,
-                                   Outbox& out) {
-    const auto [process, target] = find(reader);
-    if (target == nullptr) return;
-    target->continue_sample(growth, now);
     pump(*process, *target, now, out);
 }
 

@@ -31,7 +31,6 @@ struct ReplayRead {
     Guid reader;
     std::vector<Arrival> arrivals;  // ascending
     std::size_t max_octets{0};      // payloads beyond these are not wanted yet, but one at least is
-    bool takes_unchecked{false};    // see ReplayReader
 };
 
 // The reader has acknowledged everything it was owed, but for what was left open.
@@ -129,7 +128,6 @@ class ReplayWriter {
     // Readers take turns: none with a long history keeps the others waiting.
     [[nodiscard]] std::optional<ReplayRead> next_read();
     void provide(const Guid& reader, std::vector<ReplaySample> samples, MonoTime now, Outbox& out);
-    void continue_sample(const Guid& reader, const SampleGrowth& growth, MonoTime now, Outbox& out);
     // See ReplayReader::supersede().
     std::size_t supersede(const Guid& reader,
                           std::uint64_t instance,

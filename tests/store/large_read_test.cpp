@@ -88,33 +88,6 @@ TEST_CASE_METHOD(TwoTopics, "a large sample that is replaced while it is read is
     CHECK_FALSE(answer(1)->retained);
 }
 
-TEST_CASE_METHOD(TwoTopics, "early answers grow, and stay valid whatever the last one says") {
-    const bool is_replaced = GENERATE(false, true);
-    world.out.clear();
-    world.store->execute(ReadSamples{.ticket = 1,
-                                     .group = map,
-                                     .arrivals = {arrivals[map]},
-                                     .in_slices = true,
-                                     .answers_early = true},
-                         world.out);
-    world.store->do_slice(world.out);
-    const SamplesRead early = std::get<SamplesRead>(world.out.at(0));
-    const std::size_t present = early.unchecked.value_or(large);
-    CHECK(present < large / 10);
-    if (is_replaced) world.append(map, writer_guid(1), 2, payload_of(2, large));
-    world.work();
-    std::vector<SamplesRead> answers;
-    for (Completion& one : std::exchange(world.out, {})) {
-        if (auto* const read = std::get_if<SamplesRead>(&one)) answers.push_back(std::move(*read));
-    }
-    CHECK(answers.at(1).unchecked > present);
-    CHECK_FALSE(answers.back().unchecked);
-    const ByteView payload = early.samples.at(0).payload;
-    CHECK((answers.back().samples.at(0).payload.data() == payload.data()) == !is_replaced);
-    answers.clear();
-    CHECK(std::ranges::equal(payload, payload_of(1, large)));
-}
-
 TEST_CASE_METHOD(TwoTopics, "a large sample with a damaged last byte is not served") {
     for (const std::string& path : files.files()) {
         Buffer bytes = files.content(path).value();

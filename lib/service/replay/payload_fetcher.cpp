@@ -196,8 +196,6 @@ void PayloadFetcher::request(Now now) {
         command.arrivals = std::move(wanted.arrivals);
         command.now = now.wall;
         command.in_slices = true;
-        // The frames of tf_static are screened by the payload.
-        command.answers_early = wanted.takes_unchecked && !goes_by_frames(delivery->group());
         requests_[command.ticket] = {wanted.replay_writer, wanted.reader, command.max_octets};
         rate_.spend(command.max_octets, now.mono);
         context_.commands.emplace_back(std::move(command));
@@ -297,41 +295,13 @@ std::vector<PayloadFetcher::Receiver> PayloadFetcher::receivers_of(const Deliver
 }
 
 void PayloadFetcher::on_read(store::SamplesRead& read, MonoTime now) {
-    const auto answered = requests_.find(read.ticket);
-    if (answered == requests_.end()) return;
-    const Request request = answered->second;
-    if (!read.unchecked) {
-        requests_.erase(answered);
-    } else {
-        answered->second.early_payload = read.samples.front().payload.data();
-    }
-    const bool is_first = request.early_payload == nullptr;
-    if (is_first) rate_.give_back(request.max_octets);
+    const auto answered = requests_.extract(read.ticket);
+    if (!answered) return;
+    const Request& request = answered.mapped();
+    rate_.give_back(request.max_octets);
     Delivery* const delivery = deliveries_.find(request.writer, request.reader);
     if (delivery == nullptr) return;
-    is_first ? provide(request, *delivery, read, now)
-             : continue_sample(request, *delivery, read, now);
-}
-
-// Bytes that the store has read again do not vouch for those that the reader has.
-void PayloadFetcher::continue_sample(const Request& request,
-                                     Delivery& delivery,
-                                     const store::SamplesRead& read,
-                                     MonoTime now) {
-    const store::ReadSample& sample = read.samples.front();
-    const bool is_intact = sample.retained && sample.payload.data() == request.early_payload;
-    if (!is_intact && (sample.retained || sample.is_unreadable))
-        delivery.on_unreadable(request.reader);
-    participant_.continue_sample(
-        request.writer, request.reader, {sample.arrival, read.unchecked, is_intact}, now);
-    if (!is_intact) delivery.on_read(request.reader, 1, now);
-}
-
-void PayloadFetcher::provide(const Request& request,
-                             Delivery& delivery,
-                             store::SamplesRead& read,
-                             MonoTime now) {
-    const LateReader& reader = delivery.readers().at(request.reader);
+    const LateReader& reader = delivery->readers().at(request.reader);
     const discovery::RemoteParticipant* owner = participant_.spdp().find(request.reader.prefix);
     const bool to_fastdds_3 = owner != nullptr && discovery::is_fastdds_3(owner->data);
     const unsigned variant = timestamp_variant(reader, participant_);
@@ -341,13 +311,13 @@ void PayloadFetcher::provide(const Request& request,
     samples.reserve(read.samples.size());
     std::size_t superseded = 0;
     std::size_t hidden = 0;
-    const ServedGroup& group = delivery.group();
-    const std::vector<Receiver> told = receivers_of(delivery, reader);
-    const std::vector<OrderedValue> gaps = delivery.new_gaps(reader, now);
+    const ServedGroup& group = delivery->group();
+    const std::vector<Receiver> told = receivers_of(*delivery, reader);
+    const std::vector<OrderedValue> gaps = delivery->new_gaps(reader, now);
     bool is_vetoed = false;
     ArrivalSet skipped;
     if (std::ranges::any_of(read.samples, &store::ReadSample::is_unreadable))
-        delivery.on_unreadable(request.reader);
+        delivery->on_unreadable(request.reader);
     for (store::ReadSample& sample : read.samples) {
         if (reader.may_get_dispose && sample.meta.lifecycle == Lifecycle::data &&
             reader.round.is_write_dispose(
@@ -370,23 +340,22 @@ void PayloadFetcher::provide(const Request& request,
         rtps::ReplaySample& replay =
             samples.emplace_back(to_replay(sample, read.bytes, group, reader.data.vendor, form));
         replay.source_timestamp = vary_timestamp(timestamp_for(sample, reader, group), variant);
-        replay.unchecked = read.unchecked;
         const bool has_gap = precedes_new_gap(sample, reader, gaps);
         is_vetoed = is_vetoed || has_gap;
-        if (has_gap || is_outdated_repeat(listed_of(sample, replay.instance), reader, delivery)) {
+        if (has_gap || is_outdated_repeat(listed_of(sample, replay.instance), reader, *delivery)) {
             skipped.add(ArrivalRange{sample.arrival, sample.arrival});
             replay.available = false;
         }
         replay.available = replay.available &&
-                           !delivery.withhold_if_uncovered(
+                           !delivery->withhold_if_uncovered(
                                request.reader, sample.meta.id.writer, sample.arrival) &&
-                           screen({delivery, reader, told}, sample, replay);
+                           screen({*delivery, reader, told}, sample, replay);
         if (!replay.available) ++superseded;
     }
-    if (!skipped.empty()) delivery.on_skipped(request.reader, skipped, is_vetoed);
-    delivery.group().replayed += samples.size() - superseded - hidden;
+    if (!skipped.empty()) delivery->on_skipped(request.reader, skipped, is_vetoed);
+    delivery->group().replayed += samples.size() - superseded - hidden;
     participant_.provide_payloads(request.writer, request.reader, std::move(samples), now);
-    delivery.on_read(request.reader, superseded, now);
+    delivery->on_read(request.reader, superseded, now);
 }
 
 bool PayloadFetcher::screen(const Target& to, const Stored& sample, Outgoing& replay) const {

@@ -59,17 +59,7 @@ class PayloadFetcher {
         EntityId writer;
         Guid reader;
         std::uint64_t max_octets{0};  // spent in advance
-        // Of the sample that the reader was provided with unchecked.
-        const std::uint8_t* early_payload{nullptr};
     };
-    void provide(const Request& request,
-                 Delivery& delivery,
-                 store::SamplesRead& read,
-                 MonoTime now);
-    void continue_sample(const Request& request,
-                         Delivery& delivery,
-                         const store::SamplesRead& read,
-                         MonoTime now);
     [[nodiscard]] HistoryOrder::Rank rank_of(Arrival arrival, const LateReader& reader) const;
     // The last rank that the reader may be sent now, before other groups have had their turn.
     [[nodiscard]] HistoryOrder::Rank last_in_order(const Delivery& delivery,

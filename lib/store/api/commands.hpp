@@ -201,9 +201,6 @@ struct ReadSamples {
     // A large sample may be answered alone, and after later commands that are no reads of the
     // group.
     bool in_slices{false};
-    // With `in_slices`: a large value is also answered before its checksum is known; see
-    // SamplesRead::unchecked.
-    bool answers_early{false};
 };
 // The writer is gone (disposed, or its lease ran out): its history is kept for the contract's
 // cleanup_delay. WriterRetired is reported when the expiry marker is on disk.
@@ -676,9 +673,6 @@ struct SamplesRead {
     std::vector<ReadSample> samples;  // one for each arrival answered for, in that order
     // Shared by whoever still sends from it: fragments of a sample may be in several queues.
     std::shared_ptr<const std::vector<Buffer>> bytes;
-    // Set: more answers follow. Only so many bytes of the only payload are there, and they may be
-    // damaged. They are right if the last answer has its payload at the same address.
-    std::optional<std::size_t> unchecked{};
 };
 struct RecordSaved {
     std::uint64_t ticket{0};

@@ -31,9 +31,6 @@ class FrameStream {
     [[nodiscard]] bool at_end() const { return offset_ == end_; }
     // Of the first frame that was not passed on.
     [[nodiscard]] std::uint64_t offset() const { return offset_; }
-    // Of that frame, while it is incomplete and unchecked. The wanted bytes stay at their address.
-    [[nodiscard]] const std::optional<FrameHeader>& header() const { return header_; }
-    [[nodiscard]] ByteView front() const { return front_; }
 
   private:
     static constexpr std::uint64_t slice_size = 256U << 10U;

@@ -7,7 +7,6 @@
 
 #include <deque>
 #include <map>
-#include <memory>
 #include <optional>
 
 namespace durability::store {
@@ -22,22 +21,14 @@ class LargeReads {
     void do_slice(Out& out);
 
   private:
-    // Early answers share it, so that their payload outlasts an error and the last answer.
-    struct Reading {
-        FrameStream frame;
-        std::optional<ReadSample> early{};
-        std::vector<Buffer> unused{};  // the frame's body, unless the last answer has taken it
-        std::shared_ptr<const void> last_bytes{};
-    };
     struct Waiting {
         std::deque<ReadSamples> commands;
-        std::shared_ptr<Reading> reading;  // of the first command
+        std::optional<FrameStream> frame;  // of the first command
     };
     using Groups = std::map<GroupHandle, Waiting>;
 
     // Answers the group's commands up to the next large one.
     void advance(Groups::iterator group, Out& out);
-    void answer_early(const Waiting& group, Out& out);
 
     SampleReader& reader_;
     Groups groups_;

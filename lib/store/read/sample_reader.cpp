@@ -249,7 +249,7 @@ std::optional<FrameStream> SampleReader::open_large(const ReadSamples& command) 
     return FrameStream(segment.file.file, segment.file.salt(), large.begin(), large.end());
 }
 
-SamplesRead SampleReader::read(const ReadSamples& command, Out& out, LargeFrame* first) {
+SamplesRead SampleReader::read(const ReadSamples& command, Out& out, LargeFrame first) {
     SamplesRead answer{command.ticket, command.group, {}, nullptr};
     auto buffers = std::make_shared<std::vector<Buffer>>();
     answer.samples.resize(command.arrivals.size());
@@ -271,16 +271,14 @@ SamplesRead SampleReader::read(const ReadSamples& command, Out& out, LargeFrame*
     const bool is_large = answer.samples.size() == 1 && wanted.size() == 1 &&
                           wanted.front().entry.payload_size >= large_sample;
     const auto shared = last_large_bytes_.lock();
-    if (is_large && first == nullptr && shared != nullptr &&
-        last_large_.arrival == command.arrivals.front()) {
+    if (is_large && shared != nullptr && last_large_.arrival == command.arrivals.front()) {
         answer.samples.front() = last_large_;
         answer.bytes = shared;
     } else {
-        if (SampleFrame frame; is_large && first != nullptr &&
-                               decode_sample(first->header.flags, first->body, frame) &&
+        if (SampleFrame frame; is_large && decode_sample(first.header.flags, first.body, frame) &&
                                frame.arrival == command.arrivals.front()) {
             fill_sample(group, wanted.front(), frame, answer.samples.front());
-            buffers->push_back(std::move(first->body));
+            buffers->push_back(std::move(first.body));
         } else {
             read_frames(group, wanted, answer.samples, *buffers, out);
         }
@@ -290,44 +288,16 @@ SamplesRead SampleReader::read(const ReadSamples& command, Out& out, LargeFrame*
             last_large_bytes_ = answer.bytes;
         }
     }
-    for (const Wanted& one : wanted)
-        add_writer_facts(group, one, answer.samples[one.result]);
+    if (group.meta.key.keyed && group.meta.contract.history == ContractHistory::keep_last) {
+        for (const Wanted& one : wanted)
+            answer.samples[one.result].disposed_by = disposer_of(segments_, group, one);
+    }
+    if (group.meta.key.ownership == OwnershipKind::exclusive) {
+        for (const Wanted& one : wanted)
+            answer.samples[one.result].strength =
+                group.writers[segments_[one.entry.log].writer].known_strength();
+    }
     return answer;
-}
-
-void SampleReader::add_writer_facts(const Group& group,
-                                    const Wanted& wanted,
-                                    ReadSample& sample) const {
-    if (group.meta.key.keyed && group.meta.contract.history == ContractHistory::keep_last)
-        sample.disposed_by = disposer_of(segments_, group, wanted);
-    if (group.meta.key.ownership == OwnershipKind::exclusive)
-        sample.strength = group.writers[segments_[wanted.entry.log].writer].known_strength();
-}
-
-std::optional<ReadSample> SampleReader::read_early(const ReadSamples& command,
-                                                   const FrameStream& frame) const {
-    const std::optional<FrameHeader>& header = frame.header();
-    SampleFrame fields;
-    if (!header || !groups_.contains(command.group) ||
-        !decode_sample(header->flags, frame.front(), fields))
-        return std::nullopt;
-    const Group& group = *groups_[command.group];
-    const std::vector<Wanted> wanted = find_wanted(group, command);
-    if (wanted.size() != 1) return std::nullopt;
-    const SampleIndex::Entry& entry = wanted.front().entry;
-    const auto fields_size = frame.front().size() - fields.payload.size();
-    if (fields.arrival != entry.arrival || fields.number != entry.number.value ||
-        fields.source_timestamp != entry.source_timestamp ||
-        fields_size + entry.payload_size != header->payload_length ||
-        (command.now && is_over(*this, group, *wanted.front().index, entry, *command.now)))
-        return std::nullopt;
-    fields.payload = {fields.payload.data(), entry.payload_size};
-    ReadSample sample;
-    sample.arrival = entry.arrival;
-    fill_sample(group, wanted.front(), fields, sample);
-    add_writer_facts(group, wanted.front(), sample);
-    if (sample.meta.lifecycle != Lifecycle::data || sample.meta.coherent_set) return std::nullopt;
-    return sample;
 }
 
 InstancesListed SampleReader::list_instances(const ListInstances& command, Out& out) {

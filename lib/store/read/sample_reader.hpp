@@ -36,14 +36,8 @@ class SampleReader : private StoreContext {
     [[nodiscard]] SamplesListed list(const ListSamples& command);
     // The frame of the command's first sample, if reading that at once would hold up other work.
     [[nodiscard]] std::optional<FrameStream> open_large(const ReadSamples& command);
-    // The command's first sample, with the payload where the incomplete frame will have it. Nothing
-    // unless it is a retained value, whose frame agrees with the index so far.
-    [[nodiscard]] std::optional<ReadSample> read_early(const ReadSamples& command,
-                                                       const FrameStream& frame) const;
-    // `first`: what was read from open_large(), or null. The answer may take its body.
-    [[nodiscard]] SamplesRead read(const ReadSamples& command,
-                                   Out& out,
-                                   LargeFrame* first = nullptr);
+    // `first`: what was read from open_large(), if anything.
+    [[nodiscard]] SamplesRead read(const ReadSamples& command, Out& out, LargeFrame first = {});
     [[nodiscard]] InstancesListed list_instances(const ListInstances& command, Out& out);
     // Extracts the keys of samples that were stored before their type was known.
     [[nodiscard]] FoundKeys read_missing_keys(const Group& group, Out& out);
@@ -59,7 +53,6 @@ class SampleReader : private StoreContext {
                      const Wanted& wanted,
                      const SampleFrame& frame,
                      ReadSample& sample) const;
-    void add_writer_facts(const Group& group, const Wanted& wanted, ReadSample& sample) const;
     void read_frames(Group& group,
                      std::vector<Wanted>& wanted,
                      std::vector<ReadSample>& samples,
