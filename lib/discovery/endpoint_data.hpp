@@ -75,7 +75,7 @@ struct UnusableEndpoint {
 
 // PL_CDR_LE with encapsulation header. DURABILITY, RELIABILITY, OWNERSHIP and DATA_REPRESENTATION
 // are always explicit (fact sheet 2.4). Type information must be there only if look-ups of that
-// type are answered: Cyclone DDS asks for it, and does not match until it has it (rule 19).
+// type are answered: Cyclone DDS asks for it, and does not match until it has it (3.3).
 [[nodiscard]] Buffer encode_endpoint(const EndpointData& data);
 
 // The key of a dispose: a parameter list with PID_ENDPOINT_GUID (fact sheet 1.5).
