@@ -16,14 +16,6 @@
 
 namespace durability::config {
 
-enum class RosRelease : std::uint8_t {
-    unknown,  // no ROS_DISTRO: the nodes may be plain DDS programs
-    until_humble,
-    iron_or_jazzy,
-    kilted_or_lyrical,
-    after_lyrical  // also Rolling, and any name that is not known
-};
-
 // What the ROS 2 middleware adds to a profile.
 enum class RosRange : std::uint8_t {
     unmanaged,  // nothing

@@ -28,9 +28,6 @@ constexpr const char* file_variable = "FASTDDS_ENVIRONMENT_FILE";
 constexpr const char* security_variable = "ROS_SECURITY_ENABLE";
 constexpr const char* keystore_variable = "ROS_SECURITY_KEYSTORE";
 
-// Kilted removed ROS_LOCALHOST_ONLY.
-constexpr std::array<std::string_view, 3> releases_since_kilted{"kilted", "lyrical", "rolling"};
-
 // Where Fast DDS runs the discovery server of a domain.
 std::uint16_t server_port_of_domain(std::uint32_t domain) {
     return static_cast<std::uint16_t>(default_port_base + wire::PortMapping{}.domain_gain * domain +
@@ -140,11 +137,13 @@ class DiscoveryReader {
     void ignore_unknown_variables() {
         const std::string distribution = value("ROS_DISTRO");
         const std::string unread = fmt::format("ROS 2 {} does not read it", distribution);
-        if (std::ranges::count(releases_before_iron, distribution) > 0) {
+        const RosRelease release = ros_release(distribution);
+        if (release == RosRelease::until_humble) {
             ignore(range_variable, unread);
             ignore(peers_variable, unread);
         }
-        if (std::ranges::count(releases_since_kilted, distribution) > 0)
+        // An unknown name may be a private build of an older release, whose nodes stay confined.
+        if (release == RosRelease::kilted_or_lyrical || distribution == "rolling")
             ignore(localhost_variable, unread);
 
         const std::string middleware = value("RMW_IMPLEMENTATION");
@@ -263,6 +262,15 @@ class DiscoveryReader {
 };
 
 }  // namespace
+
+RosRelease ros_release(std::string_view distribution) {
+    constexpr std::array before_iron{"dashing", "eloquent", "foxy", "galactic", "humble"};
+    if (distribution.empty()) return RosRelease::unknown;
+    if (std::ranges::count(before_iron, distribution) > 0) return RosRelease::until_humble;
+    if (distribution == "iron" || distribution == "jazzy") return RosRelease::iron_or_jazzy;
+    return distribution == "kilted" || distribution == "lyrical" ? RosRelease::kilted_or_lyrical
+                                                                 : RosRelease::after_lyrical;
+}
 
 std::string easy_mode_server(std::uint32_t domain) {
     return fmt::format("127.0.0.1:{}", server_port_of_domain(domain));

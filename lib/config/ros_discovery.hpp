@@ -8,7 +8,6 @@
 #include "durability/error.hpp"
 #include "wire/locator.hpp"
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -21,9 +20,17 @@ struct NodeHost;
 
 inline constexpr std::uint32_t highest_ros_domain = 232;
 inline constexpr std::uint16_t default_port_base = wire::PortMapping{}.port_base;
-// Iron added the discovery range and static peers.
-inline constexpr std::array<std::string_view, 5> releases_before_iron{
-    "dashing", "eloquent", "foxy", "galactic", "humble"};
+
+// The releases of ROS 2 that differ in what they read. Iron added the discovery range and static
+// peers, and Kilted removed ROS_LOCALHOST_ONLY.
+enum class RosRelease : std::uint8_t {
+    unknown,  // no ROS_DISTRO: the nodes may be plain DDS programs
+    until_humble,
+    iron_or_jazzy,
+    kilted_or_lyrical,
+    after_lyrical  // also Rolling, and any name that is not known
+};
+[[nodiscard]] RosRelease ros_release(std::string_view distribution);
 
 // What only a vendor's profile can say.
 struct ProfileSettings {

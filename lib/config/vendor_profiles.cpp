@@ -21,7 +21,7 @@ class ProfileFinder {
   public:
     ProfileFinder(const RosEnvironment& environment, const NodeHost& host, RosDiscovery& nodes)
         : environment_(environment), nodes_(nodes), context_{host} {
-        context_.release = release();
+        context_.release = ros_release(value("ROS_DISTRO"));
         context_.range = range();
         context_.domain = nodes.domain;
         context_.servers = nodes.servers;
@@ -52,15 +52,6 @@ class ProfileFinder {
     [[nodiscard]] std::string value(std::string_view name) const {
         const auto found = environment_.find(name);
         return found == environment_.end() ? std::string() : found->second.value;
-    }
-
-    [[nodiscard]] RosRelease release() const {
-        const std::string name = value("ROS_DISTRO");
-        if (name.empty()) return RosRelease::unknown;
-        if (std::ranges::count(releases_before_iron, name) > 0) return RosRelease::until_humble;
-        if (name == "iron" || name == "jazzy") return RosRelease::iron_or_jazzy;
-        return name == "kilted" || name == "lyrical" ? RosRelease::kilted_or_lyrical
-                                                     : RosRelease::after_lyrical;
     }
 
     [[nodiscard]] RosRange range() const {
