@@ -5,7 +5,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
+#include <functional>
+#include <functional>
 #include <map>
 #include <string_view>
 #include <utility>
@@ -250,11 +251,6 @@ constexpr std::array domain_figures{
     DomainFigure{"store_compactions", Kind::counter, "Logs compacted.", &DomainStatus::compactions},
 };
 
-std::string_view state_of(const WriterStatus& writer) {
-    if (writer.retired) return "retired";
-    return writer.alive ? "alive" : "away";
-}
-
 // Every state is given, also where it is nobody's: a figure that comes and goes is hard to watch.
 template <class Rows, class StateOf>
 void put_states(Page& page,
@@ -383,7 +379,11 @@ void put_domains(const ServiceStatus& status, Page& page) {
     }
     page.begin("writers", Kind::gauge, "Recorded writers, by state.");
     for (const DomainStatus& domain : status.domains)
-        put_states(page, domain, {"alive", "away", "retired"}, domain.writers, state_of);
+        put_states(page,
+                   domain,
+                   {"alive", "away", "retired"},
+                   domain.writers,
+                   std::mem_fn(&WriterStatus::state));
     page.begin("readers", Kind::gauge, "Readers of served topics, by state.");
     for (const DomainStatus& domain : status.domains) {
         put_states(page,

@@ -174,6 +174,12 @@ struct WriterStatus {
     // Of a writer that has ended: whether late readers get its samples, or why not.
     bool is_served{false};
     std::string withheld{};
+
+    // A writer that is known to have crashed is "away", although its lease has not expired.
+    [[nodiscard]] std::string_view state() const {
+        if (retired) return "retired";
+        return alive && owner.end.empty() ? "alive" : "away";
+    }
 };
 
 // Samples of the writer that a power cut would take: received and not yet on the medium. Numbers

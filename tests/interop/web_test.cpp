@@ -308,7 +308,9 @@ TEST_CASE("a crashed publisher whose map was replaced has ended before its lease
         },
         patience));
     CAPTURE(replaced.dump());
-    CHECK((replaced.at("alive") == false || replaced.contains("end_time_ns")));
+    REQUIRE(replaced.at("alive") == true);  // the lease of Fast DDS lasts 20 s
+    CHECK(replaced.contains("end_time_ns"));
+    CHECK_THAT(run_tool(world, {"writers", "--wide"}), Contains(" away "));
 }
 
 TEST_CASE("an open page equals a fresh one after each event of a day", "[web][cpu:50]") {

@@ -36,9 +36,7 @@ std::string wide_writers(const std::vector<DomainStatus>& domains) {
                        people_name(writer.owner, "-"),
                        writer.owner.host.empty() ? "-" : printable(writer.owner.host),
                        to_string(writer.guid),
-                       writer.retired ? "retired"
-                       : writer.alive ? "alive"
-                                      : "away",
+                       std::string(writer.state()),
                        std::to_string(writer.received),
                        std::to_string(writer.appended),
                        std::to_string(writer.synced),
