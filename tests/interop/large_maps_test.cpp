@@ -118,4 +118,26 @@ TEST_CASE("a Fast DDS reader gets the right map if the daemon is killed while it
     CHECK(flaws(*reader, 1).empty());
 }
 
+TEST_CASE("a reader gets only the new map if that replaces one that is partly sent") {
+    const Vendor vendor = GENERATE(from_range(both_vendors));
+    CAPTURE(name(vendor));
+    World world("  - { topic: /map, storage: disk }\n", "replay: { max_rate: 1MiB }\n");
+    world.start_daemon();
+    meet(*publish_map(world, Vendor::cyclone, 20'000'000), Fate::ended);
+    const auto reader = world.subscriber(vendor, of_map({"--stay"}));
+    REQUIRE_THAT(run_tool_until(world, {"readers", "--json"}, {R"("sent":1)"}),
+                 Contains(R"("acknowledged":0)"));
+    const auto publisher = publish_map(world, Vendor::cyclone, 1'000);
+    REQUIRE(reader->wait_line("SAMPLE", patience));
+    REQUIRE(test::wait_until(
+        [&] {
+            return run_tool(world, {"readers", "--json"}).find(R"("acknowledged":0)") ==
+                   std::string::npos;
+        },
+        patience));
+    reader->write_line("exit");
+    CHECK(summaries(*reader).at(0).bad == 0);
+    CHECK_THAT(reader->output(), Contains("size=1000 ") && !Contains("size=20000000 "));
+}
+
 }  // namespace durability::interop::large_maps_test
