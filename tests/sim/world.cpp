@@ -536,6 +536,14 @@ void World::route(Host& host, service::Side side, const rtps::Transmit& transmit
     }
 }
 
+bool World::is_stalled(const Application& application, Duration delay) const {
+    const auto is_held_up = [&](SimNetwork::Machine side) {
+        return network.is_stalled(process_of(application).machine, side, now_.mono + delay);
+    };
+    return std::ranges::any_of(
+        hosts_, [&](const auto& host) { return std::ranges::any_of(host->sides, is_held_up); });
+}
+
 void World::cut(const Application& application, std::size_t which) {
     const SimNetwork::Machine machine = process_of(application).machine;
     for (const SimNetwork::Machine side : hosts_[which]->sides) {

@@ -175,10 +175,8 @@ class World {
     // The same between the application and everybody.
     void isolate(const Application& application);
     void rejoin(const Application& application);
-    // Whether datagrams of the application are held up; see SimNetwork::stalls.
-    [[nodiscard]] bool is_stalled(const Application& application) const {
-        return network.is_stalled(process_of(application).machine, now_.mono);
-    }
+    // Whether a datagram of the application will reach a daemon only after that delay.
+    [[nodiscard]] bool is_stalled(const Application& application, Duration delay) const;
     // They do not meet each other.
     void part(const Application& one, const Application& other);
     // Datagrams for which this is true vanish.

@@ -37,8 +37,8 @@ struct Observation {
     // By reader: how many samples it had when its wait for the history succeeded. Nothing: it
     // waits.
     std::map<std::size_t, std::optional<std::size_t>> histories{};
-    // Each reader and writer of which the reader has started while datagrams of the ended writer
-    // were on their way. To a daemon, the two seem to have met.
+    // Each reader that has started over 50 ms before an ended writer's datagram reached a daemon,
+    // with that writer. To the daemon, the two seem to have met.
     std::set<std::pair<std::size_t, std::size_t>> seem_to_have_met{};
 };
 

@@ -116,10 +116,9 @@ bool SimNetwork::route_on_bridge(Machine from,
     return has_listener || !has_host;
 }
 
-bool SimNetwork::is_stalled(Machine from, MonoTime time) const {
-    return std::ranges::any_of(stalled_until_, [&](const auto& stall) {
-        return stall.first.first == from && stall.second > time;
-    });
+bool SimNetwork::is_stalled(Machine from, Machine to, MonoTime time) const {
+    const auto stall = stalled_until_.find({from, to});
+    return stall != stalled_until_.end() && stall->second > time;
 }
 
 MonoTime SimNetwork::after_stall(Machine from, Machine to, MonoTime now) {

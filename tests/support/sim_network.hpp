@@ -107,8 +107,8 @@ class SimNetwork {
         double probability{0.0};
         Duration longest{};
     } stalls;
-    // Whether a stall holds up datagrams of the machine beyond that time.
-    [[nodiscard]] bool is_stalled(Machine from, MonoTime time) const;
+    // Whether a stall holds up datagrams on that path beyond that time.
+    [[nodiscard]] bool is_stalled(Machine from, Machine to, MonoTime time) const;
 
   private:
     bool route_on_bridge(Machine from, const Locator& to, const Buffer& datagram, MonoTime now);

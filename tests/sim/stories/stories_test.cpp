@@ -113,7 +113,7 @@ class Player {
             case Action::start_reader:
                 for (std::size_t writer = 0; writer < writers_.size(); ++writer) {
                     if (!writers_[writer].is_running() &&
-                        world_.is_stalled(writers_[writer].process()))
+                        world_.is_stalled(writers_[writer].process(), 50ms))
                         seem_to_have_met_.emplace(subject, writer);
                 }
                 return trace(
