@@ -14,18 +14,17 @@ PeerFacts peer_facts(VendorId vendor) {
         facts.shares_position = true;        // ddsi_entity_match.c, q_receive.c; seen on the wire
         facts.drops_unregistered = true;     // of TRANSIENT_LOCAL writers; seen on the wire
         facts.ignores_coherent_sets = true;  // ddsi_plist.c reads the parameter, nobody uses it
-        facts.announces_depth = true;
+        facts.announces_depth = facts.is_heard_at_match = true;
         facts.needs_single_locator = true;  // ddsi_proxy_endpoint.c, q_xmsg.c; seen with 0.10.2
     }
     if (vendor == vendor::eprosima) {
         facts.dispose_form = DisposeForm::key_hash_only;
         facts.drops_unregistered = true;  // seen on the wire, 2.9.1
         facts.ignores_coherent_sets = true;
-        facts.evicts_by_timestamp = facts.drops_unknown_disposes = true;
+        facts.evicts_by_timestamp = facts.drops_unknown_disposes = facts.is_heard_at_match = true;
     }
     if (vendor == vendor::eclipse || vendor == vendor::eprosima || vendor == vendor::own)
         facts.dates_endpoints = facts.announces_first_held = facts.takes_repeats = true;
-    if (vendor == vendor::eclipse || vendor == vendor::eprosima) facts.is_heard_at_match = true;
     if (vendor == vendor::own) facts.names_one_address = true;
     if (vendor == vendor::opendds) {
         facts.ignores_coherent_sets = true;  // not over RTPS
@@ -109,7 +108,7 @@ std::vector<std::uint32_t> possible_process_ids(const ParticipantData& participa
 
 Duration time_to_meet(VendorId there, VendorId starts, bool is_between_hosts) {
     using std::chrono::milliseconds;
-    // Its answer comes a little later, and once more after a second.
+    // Its answer comes a little later, and again after a second.
     if (there == vendor::eclipse && !is_between_hosts)
         return milliseconds{starts == vendor::eclipse ? 300 : 1'300};
     // Fast DDS announces itself every three seconds. The periods of other vendors are longer.

@@ -5,7 +5,7 @@
 
 namespace durability::service::loss_test {
 
-TEST_CASE("the advice for a hasty writer names exec, also if its GUID shows no vendor") {
+TEST_CASE("the advice for a writer that did not wait names exec, whatever its GUID") {
     using Cause = Loss::Cause;
     Loss loss{.cause = GENERATE(Cause::before_match, Cause::never_matched, Cause::writer_ended)};
     loss.writer.prefix.octets.fill(0xc3);  // as under DDS Security, where a prefix is a hash

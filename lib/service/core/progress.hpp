@@ -25,7 +25,8 @@ struct OpenJoin {
     [[nodiscard]] Arrival lacks_after(const Guid& source) const;
     // Likewise for all sources.
     [[nodiscard]] Arrival lacks_after() const;
-    // Whether the reader may have been unreachable, which leaves a lack of all sources.
+    // Whether the reader may have been unreachable, which leaves a lack of all sources. Merged
+    // lacks look the same, and can only cause a veto.
     [[nodiscard]] bool was_silent() const { return lacks.contains(Guid{}); }
 
     friend bool operator==(const OpenJoin&, const OpenJoin&) = default;

@@ -223,10 +223,10 @@ void LossTable::insert(const ServedGroup& group, Loss loss, Now now) {
     note_counted(loss, entry.record.counted);
     std::vector<Loss>& losses = entry.record.losses;
     // Only a loss of a single writer can be filled.
-    const PeerSync& peers = *context_.peer_sync;
+    PeerSync& peers = *context_.peer_sync;
     const bool is_fetched =
         loss.is_gap() && (peers.has_peers() || peers.is_fetching(key.topic, now.mono));
-    if (loss.is_gap()) context_.peer_sync->fetch(key.topic, now.mono);
+    if (loss.is_gap()) peers.fetch(key.topic, now.mono);
     const bool is_apart = is_fetched || has_parts(group) || loss.limit == Loss::beside_unread_file;
     auto earlier = std::ranges::find_if(losses, [&](const Loss& one) {
         return one.cause == loss.cause && one.limit == loss.limit && !one.may_return &&

@@ -240,19 +240,21 @@ void Delivery::note_absence(LateReader& reader, MonoTime now) const {
         if (!known->is_there()) {
             reader.was_cut_off = true;
             reader.join.on_absence({known->left, now});
-        } else if (is_remote && (group == &group_ || reader.is_just_found) &&
-                   now > after(group->opened, Timing::unreachable)) {
+            continue;
+        }
+        if (!is_remote || (group != &group_ && !reader.is_just_found)) continue;
+        if (now > after(group->opened, Timing::unreachable)) {
             // The last run had no time to notice an outage that has outlasted the restart.
             reader.was_cut_off =
                 reader.was_cut_off || (has_windows(group_, reader) &&
                                        now > after(group->opened, Timing::periodic_repair));
-            reader.join.on_absence({MonoTime::min(), now});
-        } else if (is_remote && known->join.was_silent() &&
-                   (group == &group_ || reader.is_just_found)) {
+        } else if (known->join.was_silent()) {
             // The outage that the last run has noticed has ended during the downtime.
-            reader.join.on_absence({MonoTime::min(), now});
             reader.link_settles = after(now, Timing::periodic_repair);
+        } else {
+            continue;
         }
+        reader.join.on_absence({MonoTime::min(), now});
     }
     // A reader on a configured peer may be found only by the daemon's next announcement.
     const Duration discovery =
