@@ -128,7 +128,7 @@ void Spdp::on_announcement(const wire::ReceiverState& from,
             update(known->second, unproven(std::move(*decoded)), came_from, now);
         }
         note_sighting(known->second, came_from, by_multicast);
-        if (from.destination == own_.guid.prefix) known->second.has_sent_directed = true;
+        if (from.destination == own_.guid.prefix) known->second.directed_at = now;
         const bool was_confirmed = std::exchange(known->second.confirmed, true);
         if (is_answer(from, known->second, came_from)) acquaint(known->second);
         // It may have been away when start() addressed it.
@@ -149,7 +149,7 @@ void Spdp::on_announcement(const wire::ReceiverState& from,
         add(std::move(*decoded), from.source_vendor, came_from, std::move(sighting), now);
     if (remote == nullptr) return;
     remote->confirmed = true;
-    remote->has_sent_directed = from.destination == own_.guid.prefix;
+    if (from.destination == own_.guid.prefix) remote->directed_at = now;
     if (is_answer(from, *remote, came_from)) acquaint(*remote);
     schedule_greeting(*remote);
     // The answer that is not waited for saves the other side up to a period (fact sheet 12.6). It

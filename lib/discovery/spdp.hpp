@@ -165,8 +165,8 @@ struct RemoteParticipant {
     MonoTime unlisted_at{MonoTime::min()};
     // It has sent to an earlier run of the daemon under the present identity.
     bool knew_earlier_run{false};
-    // It has sent us a directed announcement, as it does to a participant that is new to it.
-    bool has_sent_directed{false};
+    // Its last directed announcement, which it sends to a participant that is new to it.
+    MonoTime directed_at{MonoTime::min()};
     RecentSilence silence{};
     Admission admission{Admission::unauthenticated};
     // The participant is a client of a discovery server.

@@ -55,6 +55,9 @@ struct Timing {
     // For the periodic announcement or HEARTBEAT of Fast DDS, every 3 s. Operations before their
     // values, or an old value after a link returns; robot_days_test.
     static constexpr Duration periodic_repair = Milliseconds{4'000};
+    // For Cyclone DDS to repeat its answer to a new participant, which it does for 3 s. A false
+    // loss after a restart; the interop test "a restart of the daemon raises no false alarm".
+    static constexpr Duration repeated_answers = Milliseconds{3'300};
     // For two applications to discover each other again after a lease expired. Loss; random_test.
     static constexpr Duration rediscovery = Milliseconds{15'000};
     // For TRANSIENT readers that one Cyclone DDS process creates together. Loss;

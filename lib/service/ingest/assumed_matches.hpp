@@ -24,14 +24,14 @@ class AssumedMatches {
 
     void add(const Gap& gap) { gaps_.insert_or_assign(gap.writer, gap); }
 
-    // Returns the gaps of the participants that pass the test, each once.
+    // Returns the gaps of the writers that pass the test, each once.
     template <class Test>
     [[nodiscard]] std::vector<Gap> take_disproved(const Test& is_new_match, MonoTime now) {
         std::vector<Gap> disproved;
         std::erase_if(gaps_, [&](const auto& entry) {
             const Gap& gap = entry.second;
             if (now > after(gap.noticed.mono, Timing::periodic_repair)) return true;
-            if (!is_new_match(gap.writer.prefix)) return false;
+            if (!is_new_match(gap.writer)) return false;
             disproved.push_back(gap);
             return true;
         });

@@ -13,7 +13,7 @@ struct SkippedRange {
     bool is_gap{false};  // the writer has declared the numbers irrelevant
     SequenceNumber announced_last{};
     std::optional<SequenceNumber> first_sent{};  // see participant::EarlyData
-    bool may_be_new_match{false};                // see RemoteParticipant::has_sent_directed
+    bool may_be_new_match{false};                // see Recorder::is_new_match()
 
     [[nodiscard]] std::uint64_t later_samples() const {
         return static_cast<std::uint64_t>(announced_last.value - numbers.last.value);

@@ -174,7 +174,7 @@ std::optional<Loss> Recorder::loss_of_gap(const ServedGroup& group,
                                           Now now) {
     const Guid& writer = source.data.guid;
     const auto* const owner = participant_.spdp().find(writer.prefix);
-    skipped.may_be_new_match = is_new_match(writer.prefix);
+    skipped.may_be_new_match = is_new_match(source, now);
     skipped.first_sent = participant_.early_data().first_of(writer);
     SkippedRange if_new = skipped;
     if_new.may_be_new_match = true;
@@ -248,16 +248,25 @@ void Recorder::skip(ServedGroup& group,
     batch_.mark(group.handle, range.writer, range.number);
 }
 
-bool Recorder::is_new_match(const GuidPrefix& participant) const {
-    const auto* const owner = participant_.spdp().find(participant);
-    return owner != nullptr && owner->has_sent_directed;
+// Whether the writer's participant has answered the daemon as a new one. If the earlier run has
+// recorded a writer that is only seconds old, the answer is a repeat for that run.
+bool Recorder::is_new_match(const SourceWriter& source, Now now) const {
+    const auto* const owner = participant_.spdp().find(source.data.guid.prefix);
+    if (owner == nullptr || owner->directed_at == MonoTime::min()) return false;
+    if (!owner->knew_earlier_run || !source.is_resumed || !source.data.created.valid()) return true;
+    const WallTime answered = now.wall - (now.mono - owner->directed_at);
+    return std::chrono::abs(answered - to_wall_time(source.data.created)) >
+           Timing::repeated_answers;
 }
 
 void Recorder::review_matches(Now now) {
-    const auto is_new = std::bind_front(&Recorder::is_new_match, this);
+    const auto is_new = [&](const Guid& writer) {
+        const ServedGroup* const group = context_.groups.of_writer(writer);
+        return group != nullptr && is_new_match(group->writers.at(writer), now);
+    };
     for (const AssumedMatches::Gap& gap : assumed_matches_.take_disproved(is_new, now.mono)) {
         ServedGroup* const group = context_.groups.of_writer(gap.writer);
-        if (group == nullptr || group->policy.is_cover()) continue;
+        if (group->policy.is_cover()) continue;
         const SourceWriter& source = group->writers.at(gap.writer);
         if (!gap.is_counted) losses_.add(*group, source, gap.loss, gap.later, gap.noticed);
         if (!group->is_outranked(source))

@@ -92,7 +92,7 @@ class Recorder {
         MonoTime since{};
     };
     // Whether the participant's writers have matched the daemon's readers anew in this run.
-    [[nodiscard]] bool is_new_match(const GuidPrefix& participant) const;
+    [[nodiscard]] bool is_new_match(const SourceWriter& source, Now now) const;
     [[nodiscard]] std::optional<Loss> loss_of_gap(const ServedGroup& group,
                                                   const SourceWriter& source,
                                                   SkippedRange skipped,

@@ -128,7 +128,14 @@ TEST_CASE("stories: a restart of the daemon raises no false alarm", "[restart]")
                                {start_reader}});
     first.scenario.writers.assign(2, {{.durability = oracle::Durability::persistent}});
     first.scenario.operations[1].writer = first.scenario.operations[2].writer = 1;
-    std::vector<Run> runs{{tool}, {idle}, {replaced}, {first}};
+    // A young Cyclone DDS process still repeats its answer to the daemon's earlier run.
+    Story young = replaced;
+    young.scenario.seed = 6;
+    young.scenario.writers = {{{.durability = oracle::Durability::persistent}}};
+    young.steps.insert(young.steps.begin(), {stop_daemon});
+    young.steps.insert(young.steps.begin() + 2, {start_daemon, 0, 200ms});
+    young.steps.push_back({check, 0, 3s});
+    std::vector<Run> runs{{tool}, {idle}, {replaced}, {first}, {young}};
     check_all(runs);
 }
 
