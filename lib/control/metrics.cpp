@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <functional>
 #include <map>
 #include <string_view>
 #include <utility>
