@@ -200,7 +200,9 @@ class ReaderSession {
             sample.state,
             sample.publication,
             std::chrono::system_clock::now().time_since_epoch() / std::chrono::nanoseconds{1},
-            sample.verdict == DURABILITY_RESTORE ? " restores" : ""));
+            sample.verdict == DURABILITY_RESTORE ? " restores"
+            : sample.verdict == DURABILITY_OLDER ? " older"
+                                                 : ""));
     }
 
     const Options& options_;

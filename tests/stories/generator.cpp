@@ -311,7 +311,7 @@ class Generator {
     // A replay has strength 0, so only the primary itself can take instances from a live standby.
     void take_over(std::size_t primary) {
         add(Action::meet_readers, primary);
-        if (story_.has_two_daemons) add(Action::find_service, primary);
+        add(Action::find_service, primary);  // which tells the daemons of those readers
         write_keys(1, topic().keys)(primary);
         add(Action::store, primary);
         add(Action::await_writer, primary);
