@@ -117,6 +117,7 @@ void Spdp::on_announcement(const wire::ReceiverState& from,
         return;
     }
     if (options_.needs_admission) events_.emplace_back(UnprovenAnnouncement{from.source});
+    const MonoTime directed_at = from.destination == own_.guid.prefix ? now : MonoTime::min();
     const auto known = participants_.find(from.source);
     if (known != participants_.end()) {
         if (known->second.is_client()) return;
@@ -128,7 +129,7 @@ void Spdp::on_announcement(const wire::ReceiverState& from,
             update(known->second, unproven(std::move(*decoded)), came_from, now);
         }
         note_sighting(known->second, came_from, by_multicast);
-        if (from.destination == own_.guid.prefix) known->second.directed_at = now;
+        known->second.directed_at = std::max(known->second.directed_at, directed_at);
         const bool was_confirmed = std::exchange(known->second.confirmed, true);
         if (is_answer(from, known->second, came_from)) acquaint(known->second);
         // It may have been away when start() addressed it.
@@ -149,7 +150,7 @@ void Spdp::on_announcement(const wire::ReceiverState& from,
         add(std::move(*decoded), from.source_vendor, came_from, std::move(sighting), now);
     if (remote == nullptr) return;
     remote->confirmed = true;
-    if (from.destination == own_.guid.prefix) remote->directed_at = now;
+    remote->directed_at = directed_at;
     if (is_answer(from, *remote, came_from)) acquaint(*remote);
     schedule_greeting(*remote);
     // The answer that is not waited for saves the other side up to a period (fact sheet 12.6). It
