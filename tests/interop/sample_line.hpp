@@ -23,7 +23,6 @@ struct SampleLine {
     Time written;
     Time taken;
     bool restores{false};  // the duplicate filter has passed it again, to correct its instance
-    bool is_older{false};  // that filter has had a newer value of the instance
 
     // A GUID starts with its vendor's id.
     [[nodiscard]] bool is_from_daemon() const { return sender.starts_with("017f"); }
@@ -48,8 +47,7 @@ inline SampleLine parse_sample(const std::string& line) {
             .sender = field("pub").starts_with("handle-") ? "" : field("pub"),
             .written = time("src_ts"),
             .taken = time("taken_ts"),
-            .restores = line.ends_with(" restores"),
-            .is_older = line.ends_with(" older")};
+            .restores = line.ends_with(" restores")};
 }
 
 inline std::vector<SampleLine> sample_lines(const test::Process& subscriber) {

@@ -200,9 +200,7 @@ class ReaderSession {
             sample.state,
             sample.publication,
             std::chrono::system_clock::now().time_since_epoch() / std::chrono::nanoseconds{1},
-            sample.verdict == DURABILITY_RESTORE ? " restores"
-            : sample.verdict == DURABILITY_OLDER ? " older"
-                                                 : ""));
+            sample.verdict == DURABILITY_RESTORE ? " restores" : ""));
     }
 
     const Options& options_;

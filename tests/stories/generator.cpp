@@ -315,10 +315,6 @@ class Generator {
         write_keys(1, topic().keys)(primary);
         add(Action::store, primary);
         add(Action::await_writer, primary);
-        // A reader that starts within 300 ms of the standby's write may have got that value, and
-        // waits for the owner's next one (semantics.md, section 7e). Two daemons take longer
-        // anyway.
-        if (!story_.has_two_daemons) pause_ += 300ms;
     }
 
     // Then a Cyclone DDS standby sends a new reader its old values; see vendor_test.cpp.

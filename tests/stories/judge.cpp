@@ -49,7 +49,6 @@ class Judge {
     struct Holdings {
         std::set<std::size_t> seen;        // operations
         std::map<int, std::size_t> table;  // the value of each alive key
-        std::map<int, std::size_t> newer;  // of `table`, what a writer's older value has replaced
     };
 
     void follow(const Step& step, std::size_t at) {
@@ -101,11 +100,6 @@ class Judge {
     void apply(std::size_t reader, const Taken& taken, Holdings& holdings) {
         if (taken.restores && story_.is_log()) return;
         const auto before = holdings.table;
-        if (taken.is_writers_older && !taken.is_disposed && before.contains(taken.key)) {
-            holdings.newer.emplace(taken.key, before.at(taken.key));
-        } else {
-            holdings.newer.erase(taken.key);
-        }
         if (taken.operation) holdings.table[taken.key] = *taken.operation;
         if (taken.is_disposed) holdings.table.erase(taken.key);
         if (!taken.has_value) return;
@@ -130,10 +124,7 @@ class Judge {
             report(Flaw::program_failed, fmt::format("r{} still waits for its history", reader));
         for (const Taken& taken : all.subspan(at_answer))
             apply(reader, taken, holdings);
-        auto& [seen, table, newer] = holdings;
-        for (const auto& [key, value] : newer) {
-            if (has_asked) table[key] = value;
-        }
+        auto& [seen, table] = holdings;
         if (!running_readers_.contains(reader)) return;
         if (story_.is_log()) return judge_log(reader, seen);
         for (const auto& [key, last] : last_) {

@@ -17,9 +17,6 @@ struct Taken {
     bool is_disposed{false};
     // The filter calls it a correction and no news. A table applies it, and a log skips it.
     bool restores{false};
-    // The filter calls it older, and its own writer has sent it. The daemon does not owe a repeat
-    // for that, and a reader that has waited for its history keeps the newer value.
-    bool is_writers_older{false};
 };
 
 // What durabilityctl says, and the events of all runs of the daemon.

@@ -71,17 +71,6 @@ TEST_CASE("story judge: a table ends with the last operation on each key", "[jud
     CHECK(flaws(story, {Taken{.key = 1}, value(1)}) == Flaws{Flaw::wrong_state});
 }
 
-TEST_CASE("story judge: only a reader that has waited skips a writer's older value", "[judge]") {
-    const Story story = short_story(Plot::alarms, {{start_reader}});
-    const auto flaws_after_wait = [&](const std::vector<Taken>& taken) {
-        return flaws_of(judge(story, {story.steps.size(), {taken}, {}, {{0, 1}}}));
-    };
-    const Taken older{.key = 1, .operation = 0, .is_writers_older = true};
-    CHECK(flaws_after_wait({value(1), older}).empty());
-    CHECK(flaws_after_wait({value(1), value(0)}) == Flaws{Flaw::wrong_state});
-    CHECK(flaws(story, {value(1), older}) == Flaws{Flaw::wrong_state});
-}
-
 TEST_CASE("story judge: for a late reader, an exit autodisposes and a crash does not", "[judge]") {
     Story exited = short_story(Plot::alarms, {{exit_writer}, {start_reader}});
     Story crashed = short_story(Plot::alarms, {{crash_writer}, {start_reader}});

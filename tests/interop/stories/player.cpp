@@ -249,8 +249,7 @@ class Player {
                 taken.push_back({.key = static_cast<int>(sample.key),
                                  .has_value = sample.has_value,
                                  .is_disposed = sample.state == "disposed",
-                                 .restores = sample.restores,
-                                 .is_writers_older = sample.is_older && !sample.is_from_daemon()});
+                                 .restores = sample.restores});
                 if (sample.has_value && sample.is_intact)
                     taken.back().operation = peers_.operation_of(sample);
             }
